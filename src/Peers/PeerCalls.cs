@@ -61,6 +61,9 @@ internal enum PeerMethod : byte
     /// <summary>Returns when each named token was last used on the member.</summary>
     TokenUses = 50,
 
+    /// <summary>Reports logins that have ended by a sign-out.</summary>
+    SignOuts = 51,
+
     /// <summary>Returns the kinds of replicated state that the member's release knows.</summary>
     Features = 14,
 

@@ -93,6 +93,9 @@ public sealed class EtcdStateMachine
     /// <summary>Used space that counts toward the quota, in bytes.</summary>
     public long QuotaUsedBytes => _quota.UsedBytes;
 
+    /// <summary>The part of <see cref="QuotaUsedBytes"/> that leases take. Takes no lock.</summary>
+    public long QuotaLeaseBytes => Leases.RecentCounts.Leases * Quota.CostOf(new InternalRaftRequest { LeaseGrant = new() });
+
     /// <summary>The quota in bytes; 0 if there is no limit.</summary>
     public long QuotaBytes => _quota.LimitBytes;
 
@@ -320,7 +323,8 @@ public sealed class EtcdStateMachine
     /// Checks whether the caller may renew a lease, which needs the same permissions as revoking the lease. Returns null if allowed, otherwise the error for
     /// the caller.
     /// </summary>
-    public EtcdError? CheckLeasePermissions(long id, in AuthIdentity caller) => new RequestPermissions(Auth.State, Leases, caller).CheckRevocation(id);
+    public EtcdError? CheckLeasePermissions(long id, in AuthIdentity caller) =>
+        Auth.State.CheckRoot(caller) is null ? null : new RequestPermissions(Auth.State, Leases, caller).CheckRevocation(id);
 
     /// <summary>Checks whether the caller may make a change of keys or leases. Returns null if allowed, otherwise the error for the caller.</summary>
     public EtcdError? CheckChangePermissions(InternalRaftRequest request, in AuthIdentity caller) =>

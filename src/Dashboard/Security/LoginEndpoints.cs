@@ -29,8 +29,14 @@ internal static class LoginEndpoints
         endpoints.MapPost(PageLinks.Logout, SignOutAsync).ExcludeFromDescription();
     }
 
-    private static async Task ShowAsync(HttpContext http) =>
-        await WriteAsync(http, await PageSession.NameAsync(http), null, ReturnAddress.Of(http.Request.Query["to"]));
+    private static async Task ShowAsync(HttpContext http)
+    {
+        (string? user, EtcdError? refusal) = await PageSession.CheckAsync(http, PageSession.TokenOf(http));
+        string? reason = refusal == EtcdErrors.AuthOldRevision ? "Your session has ended, because users or roles have changed."
+            : refusal == EtcdErrors.InvalidAuthToken ? "Your session has ended."
+            : null;
+        await WriteAsync(http, user, null, ReturnAddress.Of(http.Request.Query["to"]), reason);
+    }
 
     private static async Task SignInAsync(HttpContext http)
     {
@@ -53,6 +59,9 @@ internal static class LoginEndpoints
                     IsFromPage = true,
                     Cancellation = http.RequestAborted,
                 });
+
+            // No later sign-out could end the login whose cookie is replaced here.
+            await PageSession.EndLoginAsync(http);
             PageSession.Begin(http, answer.Token);
             RedirectToGet(http, returnTo ?? PageLinks.RootPath);
         }
@@ -67,7 +76,8 @@ internal static class LoginEndpoints
     {
         if (await IsOwnFormAsync(http))
         {
-            PageSession.End(http);
+            await PageSession.EndLoginAsync(http);
+            PageSession.DeleteCookie(http);
             RedirectToGet(http, "/" + PageLinks.Login);
         }
     }
@@ -91,11 +101,16 @@ internal static class LoginEndpoints
         http.Response.Headers.Location = http.Request.PathBase + path;
     }
 
-    private static Task WriteAsync(HttpContext http, string? user, string? error, string? returnTo)
+    private static Task WriteAsync(HttpContext http, string? user, string? error, string? returnTo, string? endReason = null)
     {
         AssetStore assets = http.RequestServices.GetRequiredService<AssetStore>();
         ClusterView view = http.RequestServices.GetRequiredService<IClusterObserver>().Current;
         string notice = error is null ? "" : $"""<p class="notice notice--error sign-in__notice" role="alert">{WebUtility.HtmlEncode(error)}</p>""";
+        if (endReason is not null)
+        {
+            notice += $"""<p id="ended" class="notice notice--info sign-in__notice">{endReason}</p>""";
+        }
+
         if (ClusterSummary.Of(view) is { Health: ClusterHealth.Unavailable, Voters: > 0 } cluster && user is null)
         {
             notice += $"""<p class="notice notice--warning sign-in__notice" role="status">{WebUtility.HtmlEncode(cluster.Word)}. You can sign in and read what this node has. Changes wait until there is a quorum.</p>""";

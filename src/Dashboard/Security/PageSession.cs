@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Security;
@@ -14,8 +15,6 @@ namespace WebEtcd.Dashboard.Security;
 /// </summary>
 internal static class PageSession
 {
-    public const string Cookie = "webetcd-session";
-
     /// <summary>The name of the dashboard in the audit log.</summary>
     private const string Api = "dashboard";
 
@@ -24,7 +23,7 @@ internal static class PageSession
     private const string AddressClaim = "webetcd:address";
     private const string ZoneClaim = "webetcd:zone";
 
-    /// <summary>Whether the request may open pages. Puts the token, and the address and time zone of the browser, into the claims that <see cref="TokenOf"/>, <see cref="AddressOf(ClaimsPrincipal)"/> and <see cref="ZoneOf"/> read.</summary>
+    /// <summary>Whether the request may open pages. Puts the token, and the address and time zone of the browser, into the claims that <see cref="TokenOf(ClaimsPrincipal)"/>, <see cref="AddressOf(ClaimsPrincipal)"/> and <see cref="ZoneOf"/> read.</summary>
     public static async ValueTask<bool> AuthenticateAsync(HttpContext http)
     {
         Claim[] browser = [new Claim(AddressClaim, AddressOf(http)), new Claim(ZoneClaim, http.Request.Cookies[LocalTime.Cookie] ?? "")];
@@ -34,34 +33,38 @@ internal static class PageSession
             return true;
         }
 
-        if (await NameAsync(http) is not { } name)
+        if (await NameAsync(http, TokenOf(http)) is not { } name)
         {
             return false;
         }
 
         // Without an authentication type, so that the user counts as anonymous for antiforgery tokens. The services check the session token at each call.
-        http.User = new ClaimsPrincipal(new ClaimsIdentity([.. browser, new Claim(TokenClaim, http.Request.Cookies[Cookie]!), new Claim(NameClaim, name)]));
+        http.User = new ClaimsPrincipal(new ClaimsIdentity([.. browser, new Claim(TokenClaim, TokenOf(http)!), new Claim(NameClaim, name)]));
         return true;
     }
 
-    /// <summary>Returns the name of the signed-in user; null if no user is signed in.</summary>
-    public static ValueTask<string?> NameAsync(HttpContext http) => NameAsync(http, http.Request.Cookies[Cookie]);
+    /// <summary>Returns the token of the browser's cookie, valid or not; null without a cookie.</summary>
+    public static string? TokenOf(HttpContext http) => http.Request.Cookies[CookieOf(http)];
 
     /// <summary>Returns the user of a session token; null if the token is missing or invalid.</summary>
-    public static async ValueTask<string?> NameAsync(HttpContext http, string? token)
+    public static async ValueTask<string?> NameAsync(HttpContext http, string? token) => (await CheckAsync(http, token)).User;
+
+    /// <summary>Returns the user of a session token, or the reason for its refusal. Both are null without a token.</summary>
+    public static async ValueTask<(string? User, EtcdError? Refusal)> CheckAsync(HttpContext http, string? token)
     {
         if (http.RequestServices.GetService<ICallerService>() is not { } callerService || token is null)
         {
-            return null;
+            return default;
         }
 
         try
         {
-            return await callerService.NameAsync(new CallContext { Token = token, Peer = AddressOf(http), Api = Api, IsFromPage = true, Cancellation = http.RequestAborted });
+            var call = new CallContext { Token = token, Peer = AddressOf(http), Api = Api, IsFromPage = true, Cancellation = http.RequestAborted };
+            return (await callerService.NameAsync(call), null);
         }
-        catch (EtcdException)
+        catch (EtcdException refusal)
         {
-            return null;
+            return (null, refusal.Error);
         }
     }
 
@@ -82,9 +85,19 @@ internal static class PageSession
         return http.Features.Get<IForwardedClient>()?.Address ?? (sender is { IsIPv4MappedToIPv6: true } ? sender.MapToIPv4() : sender)?.ToString() ?? "";
     }
 
-    public static void Begin(HttpContext http, string token) => http.Response.Cookies.Append(Cookie, token, Options(http));
+    public static void Begin(HttpContext http, string token) => http.Response.Cookies.Append(CookieOf(http), token, Options(http));
 
-    public static void End(HttpContext http) => http.Response.Cookies.Delete(Cookie, Options(http));
+    /// <summary>Ends the login of the browser's cookie, whose token the circuits of other tabs hold too.</summary>
+    public static Task EndLoginAsync(HttpContext http) =>
+        TokenOf(http) is { } token && http.RequestServices.GetService<ISignOutService>() is { } signOuts
+            ? signOuts.SignOutAsync(token)
+            : Task.CompletedTask;
+
+    public static void DeleteCookie(HttpContext http) => http.Response.Cookies.Delete(CookieOf(http), Options(http));
+
+    /// <summary>Browsers send a cookie to all ports of a host, where other clusters may run.</summary>
+    private static string CookieOf(HttpContext http) =>
+        $"webetcd-session-{http.RequestServices.GetRequiredService<IClusterObserver>().Current.ClusterId:x}";
 
     private static CookieOptions Options(HttpContext http) => new() { HttpOnly = true, SameSite = SameSiteMode.Strict, Secure = http.Request.IsHttps, Path = http.Request.PathBase.HasValue ? http.Request.PathBase.Value : "/" };
 }

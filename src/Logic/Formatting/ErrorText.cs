@@ -17,7 +17,7 @@ internal static class ErrorText
         [EtcdErrors.UserEmpty] = "Authentication is on, and you are not signed in. Sign in to go on.",
         [EtcdErrors.AuthFailed] = "The name or the password is wrong.",
         [EtcdErrors.AuthNotEnabled] = "Authentication is off: nobody needs to sign in.",
-        [EtcdErrors.AuthOldRevision] = "Users or roles changed at the same moment. Try again.",
+        [EtcdErrors.AuthOldRevision] = "Users or roles have changed. Reload the page, and sign in again if it asks you to.",
         [EtcdErrors.UserAlreadyExist] = "There is a user with this name already. Choose another name, or change that user.",
         [EtcdErrors.UserNotFound] = "There is no user with this name any more.",
         [EtcdErrors.RoleAlreadyExist] = "There is a role with this name already. Choose another name, or change that role.",

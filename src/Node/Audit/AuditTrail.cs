@@ -316,7 +316,7 @@ internal sealed class AuditTrail(
 
     /// <summary>Returns the login of Basic authentication if its password was wrong or there were too many attempts; otherwise null.</summary>
     private static AuthenticateRequest? FailedLoginOf(CallContext context, EtcdException failure) =>
-        (failure.Error == EtcdErrors.AuthFailed || failure.Error == EtcdErrors.TooManyRequests)
+        (failure.Error == EtcdErrors.AuthFailed || FailedLogins.IsThrottle(failure.Error))
         && BasicCredentials.Parse(context.Token) is { } credentials
             ? new AuthenticateRequest { Name = credentials.Name }
             : null;

@@ -5,7 +5,6 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
-using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Txn;
 
 namespace WebEtcd.Node.Following;
@@ -200,7 +199,7 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
         LeaseTimeToLiveResponse response = await forwarder.SendAsync(SourceMethods.LeaseTimeToLive, request, context, inner.TimeToLiveAsync, static response => response.Header);
         if (authorizer.IsOn && response.Keys.Count > 0)
         {
-            await authorizer.RequireAsync(context, response, static (answer, state, identity) => FindDenial(answer, state, identity));
+            await authorizer.RequireAsync(context, response, static (answer, state, identity) => state.CheckLeaseKeys(identity, answer.Keys));
         }
 
         return response;
@@ -216,9 +215,6 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
         await authorizer.RequireAsync(context, machine, static (machine, _, identity) => machine.CheckLeaseListPermissions(identity));
         return await forwarder.SendAsync(SourceMethods.LeaseLeases, request, context, inner.LeasesAsync, static response => response.Header);
     }
-
-    private static EtcdError? FindDenial(LeaseTimeToLiveResponse lease, AuthState state, AuthIdentity identity) =>
-        lease.Keys.Select(key => state.CheckRead(identity, key, Google.Protobuf.ByteString.Empty)).FirstOrDefault(static error => error is not null);
 
     private ValueTask CheckAsync(long lease, CallContext context) => authorizer.IsOn
         ? authorizer.RequireAsync(context, (machine, lease), static (call, _, identity) => call.machine.CheckLeasePermissions(call.lease, identity))

@@ -242,6 +242,7 @@ internal sealed class NodeRuntime : IDisposable
             Rules = environment.ReadRules,
         };
         failStop.Guard(reads);
+        tokens.CatchUp = reads.AskAsync;
 
         // Parts that apply entries and maintain the state.
         var apply = new ApplyLoop(machine, tracker, clock, state, failStop.Trip)

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -11,7 +12,13 @@ namespace WebEtcd.Node.Security;
 /// when they are applied. While authentication is off, most code only reads <see cref="IsOn"/>, to save time.
 /// </summary>
 internal sealed class Authorizer(
-    AuthStore auth, ITokenFormat tokens, LocalSessions? sessions = null, NamedTokens? namedTokens = null, Logins? logins = null) : ICallerService
+    AuthStore auth,
+    ITokenFormat tokens,
+    LocalSessions? sessions = null,
+    NamedTokens? namedTokens = null,
+    Logins? logins = null,
+    SignOutList? signOuts = null,
+    ReadIndexCoordinator? reads = null) : ICallerService
 {
     private const int MaxAttempts = 10;
 
@@ -22,16 +29,20 @@ internal sealed class Authorizer(
 
     async ValueTask<string> ICallerService.NameAsync(CallContext context)
     {
-        // Identifying may wait for entries that add the user, so the state is read afterwards.
-        AuthIdentity identity = await IdentifyAsync(context);
-        ThrowIfError(auth.State.CheckUser(identity));
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        ThrowIfError(state.CheckUser(identity));
+        if (context.IsFromPage && state.IsEnabled && identity.Revision < state.Revision)
+        {
+            // An outdated JWT reads no keys, and a page has no password with which to get a new one.
+            throw new EtcdException(EtcdErrors.AuthOldRevision);
+        }
+
         return identity.User ?? "";
     }
 
     async ValueTask<bool> ICallerService.IsRootAsync(CallContext context)
     {
-        AuthState state = auth.State;
-        AuthIdentity identity = await IdentifyAsync(state, context);
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
         ThrowIfError(state.CheckUser(identity));
         return state.CheckRoot(identity) is null;
     }
@@ -45,7 +56,19 @@ internal sealed class Authorizer(
     /// Returns the user of the token. Without a token, returns the user of the verified client certificate. The identity is empty if the caller has neither.
     /// </summary>
     /// <exception cref="EtcdException">The token is not valid.</exception>
-    public ValueTask<AuthIdentity> IdentifyAsync(CallContext context) => IdentifyAsync(auth.State, context);
+    public async ValueTask<AuthIdentity> IdentifyAsync(CallContext context) => (await IdentifyWithStateAsync(context)).Identity;
+
+    /// <summary>Identifies the caller of a request that goes through the log.</summary>
+    /// <exception cref="EtcdException">The token is not valid.</exception>
+    public async ValueTask<AuthIdentity> IdentifyProposerAsync(InternalRaftRequest request, CallContext context)
+    {
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+
+        // As in etcd, root may revoke leases with an outdated JWT. With the current revision, all releases apply that alike.
+        return request.LeaseRevoke is not null && state.IsEnabled && state.CheckRoot(identity) is null
+            ? identity with { Revision = state.Revision }
+            : identity;
+    }
 
     /// <summary>Returns the name of the user for display; empty if there is no user or the token is invalid. Does not extend the life of the token.</summary>
     public string NameOf(string? token, string? certificateUser) =>
@@ -69,19 +92,15 @@ internal sealed class Authorizer(
     /// <exception cref="EtcdException">The caller is not a valid user.</exception>
     public async ValueTask RequireUserAsync(CallContext context)
     {
-        AuthState state = auth.State;
-        if (state.IsEnabled)
-        {
-            ThrowIfError(state.CheckUser(await IdentifyAsync(state, context)));
-        }
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        ThrowIfError(state.CheckUser(identity));
     }
 
     /// <summary>Identifies a caller who may see and manage the own account. The identity is empty while authentication is off.</summary>
     /// <exception cref="EtcdException">The caller is not a valid user, or has a limited token.</exception>
     public async ValueTask<AuthIdentity> RequireUnlimitedAsync(CallContext context)
     {
-        AuthState state = auth.State;
-        AuthIdentity identity = await IdentifyAsync(state, context);
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
         ThrowIfError(state.CheckUser(identity) ?? (identity.IsLimited ? EtcdErrors.PermissionDenied : null));
         return identity;
     }
@@ -90,11 +109,8 @@ internal sealed class Authorizer(
     public async ValueTask RequireRootAsync(CallContext context)
     {
         await CatchUpAsync(context);
-        AuthState state = auth.State;
-        if (state.IsEnabled)
-        {
-            ThrowIfError(state.CheckRoot(await IdentifyAsync(state, context)));
-        }
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        ThrowIfError(state.CheckRoot(identity));
     }
 
     /// <summary>Checks the caller and then reads. Repeats both if users or roles changed meanwhile. If authentication is off, the identity is empty.</summary>
@@ -108,15 +124,15 @@ internal sealed class Authorizer(
     public async ValueTask<(AuthState State, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> Parts)> FindReadableAsync(CallContext context, ByteString key, ByteString rangeEnd)
     {
         await CatchUpAsync(context);
-        AuthState state = auth.State;
-        ThrowIfError(state.FindReadable(await IdentifyAsync(state, context), key, rangeEnd, out IReadOnlyList<(ByteString, ByteString)> readableRanges));
+        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        ThrowIfError(state.FindReadable(identity, key, rangeEnd, out IReadOnlyList<(ByteString, ByteString)> readableRanges));
         return (state, readableRanges);
     }
 
     /// <summary>Whether users and roles have not changed since this state.</summary>
     public bool IsCurrent(AuthState state) => ReferenceEquals(state, auth.State);
 
-    /// <summary>Checks the caller like <see cref="ReadAsync"/>, but reads nothing. Renewals of leases use it, so it never waits to catch up.</summary>
+    /// <summary>Checks the caller like <see cref="ReadAsync"/>, but reads nothing. Renewals of leases use it, so it does not wait to confirm a named token.</summary>
     /// <exception cref="EtcdException">The check rejected the caller.</exception>
     public async ValueTask RequireAsync<TArgument>(CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check) =>
         await CheckAndReadAsync(context, argument, check, static (_, _) => true, catchesUp: false);
@@ -131,10 +147,10 @@ internal sealed class Authorizer(
         EtcdError? error;
         try
         {
-            identity = await IdentifyAsync(state, context);
+            (state, identity) = await IdentifyWithStateAsync(context);
             error = state.CheckWatch(identity, request);
         }
-        catch (EtcdException failure)
+        catch (EtcdException failure) when (failure.Error.Code != StatusCode.Unavailable)
         {
             error = failure.Error;
         }
@@ -158,8 +174,7 @@ internal sealed class Authorizer(
 
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
-            AuthState state = auth.State;
-            AuthIdentity identity = await IdentifyAsync(state, context);
+            (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
             if (state.IsEnabled)
             {
                 ThrowIfError(check(argument, state, identity));
@@ -182,6 +197,27 @@ internal sealed class Authorizer(
     private ValueTask CatchUpAsync(CallContext context) => IsOn && namedTokens is not null && context.Token is { } token
         ? namedTokens.CatchUpAsync(BasicCredentials.Parse(token)?.Password ?? token, context)
         : default;
+
+    /// <summary>Returns the caller, and the state in which to check the caller's permissions.</summary>
+    private async ValueTask<(AuthState State, AuthIdentity Identity)> IdentifyWithStateAsync(CallContext context)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            AuthState state = auth.State;
+            AuthIdentity identity = await IdentifyAsync(state, context);
+            if (identity.User is { } user && auth.State.FindUser(user) is null && reads?.IsLeaderLost() == false)
+            {
+                // A JWT or a certificate can name a user whose entry this member has not applied yet.
+                await reads.WaitAsync(context);
+            }
+
+            // Each wait for entries may have changed the users.
+            if (IsCurrent(state) || attempt == MaxAttempts)
+            {
+                return (state, identity);
+            }
+        }
+    }
 
     private async ValueTask<AuthIdentity> IdentifyAsync(AuthState state, CallContext context)
     {
@@ -208,7 +244,10 @@ internal sealed class Authorizer(
                 return await IdentifyByNamedTokenAsync(token, user: null, state, context) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
             }
 
-            return await tokens.ReadAsync(token, state.Revision, context.Cancellation) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
+            AuthIdentity? identity = signOuts?.Contains(token) == true
+                ? null
+                : await tokens.ReadAsync(token, state.Revision, context.Cancellation);
+            return identity ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
         }
 
         return context.CertificateUser is { } user ? new AuthIdentity(user, state.Revision) : default;

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.Node.Security;
@@ -20,6 +22,15 @@ internal interface ITokenFormat
 
     /// <summary>Returns the user of a token; null if the token is not valid. Does not extend the token's life.</summary>
     string? OwnerOf(string token);
+}
+
+/// <summary>Identifies a login without revealing its token.</summary>
+internal static class TokenFingerprint
+{
+    public static string OfSecret(string secret) => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
+
+    /// <summary>Leaves out the last part, because an index and a signature each have several valid spellings.</summary>
+    public static string OfToken(string token) => OfSecret(token[..Math.Max(0, token.LastIndexOf('.'))]);
 }
 
 /// <param name="Secret">Known only to this member and the client.</param>

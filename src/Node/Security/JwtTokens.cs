@@ -29,6 +29,9 @@ internal sealed class JwtTokens(TokenOptions options, JwtKey key, TimeProvider t
             ["username"] = user,
             ["revision"] = revision,
             ["exp"] = (time.GetUtcNow() + options.TimeToLive).ToUnixTimeSeconds(),
+
+            // Without it, two logins within a second would get the same token, and a sign-out would end both.
+            ["jti"] = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(12)),
         });
         string signedText = Base64Url.EncodeToString(header) + "." + Base64Url.EncodeToString(claims);
         return signedText + "." + Base64Url.EncodeToString(key.Sign(Encoding.ASCII.GetBytes(signedText)));

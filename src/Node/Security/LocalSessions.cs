@@ -52,6 +52,8 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
     /// <summary>Like <see cref="OwnerOf"/>, but does not extend the life of the session.</summary>
     public string? NameOf(string token, AuthState state) => Find(token, state)?.User;
 
+    public void End(string token) => _sessions.TryRemove(FingerprintOf(token), out _);
+
     private Session? Find(string token, AuthState state) =>
         token.StartsWith(Prefix, StringComparison.Ordinal)
         && _sessions.TryGetValue(FingerprintOf(token), out Session? session)

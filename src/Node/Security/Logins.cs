@@ -14,14 +14,14 @@ internal sealed class Logins(AuthStore auth, ReadIndexCoordinator reads, Passwor
     /// <exception cref="EtcdException">There were too many failed attempts recently.</exception>
     public async ValueTask<bool> VerifyAsync(AuthState state, string name, string password, CallContext context)
     {
-        failures.Check(name, context.Peer);
+        failures.Check(name, context);
         bool isCorrect = await passwords.VerifyAsync(state.FindUser(name), password, context.Cancellation);
 
         // Attempts that arrive together all pass the first check. Those beyond the limit must not learn their result.
-        failures.Check(name, context.Peer);
+        failures.Check(name, context);
         if (!isCorrect)
         {
-            failures.RecordFailure(name, context.Peer);
+            failures.RecordFailure(name, context);
         }
 
         return isCorrect;

@@ -108,6 +108,13 @@ internal static partial class PasswordHash
     /// <summary>Whether a text is a bcrypt hash, which <see cref="Verify"/> requires.</summary>
     public static bool IsValid(string text) => BcryptPattern().IsMatch(text);
 
+    /// <summary>Whether a text is a bcrypt hash in the format of the log entry.</summary>
+    public static bool IsValidBase64(string text)
+    {
+        Span<byte> hash = stackalloc byte[64];
+        return Convert.TryFromBase64String(text, hash, out int length) && IsValid(Encoding.ASCII.GetString(hash[..length]));
+    }
+
     public static bool Verify(ReadOnlySpan<byte> password, string hash) => BCrypt.Net.BCrypt.Verify(Encoding.UTF8.GetString(password), hash);
 
     [GeneratedRegex(@"\A\$2[abxy]\$(0[4-9]|[12][0-9]|3[01])\$[./A-Za-z0-9]{53}\z")]

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Security.Cryptography;
-using System.Text;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Tokens;
@@ -33,10 +32,13 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
     /// <summary>Looks up tokens that this member does not have; null to reject such tokens.</summary>
     public IPeerTokenLookup? PeerLookup { get; set; }
 
+    /// <summary>Returns a task that completes when this member has applied all acknowledged entries.</summary>
+    public Func<Task>? CatchUp { get; set; }
+
     public TokenDraft Begin()
     {
         string secret = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretBytes));
-        return new TokenDraft(secret, FingerprintOf(secret));
+        return new TokenDraft(secret, TokenFingerprint.OfSecret(secret));
     }
 
     public string Finish(TokenDraft draft, string index, string user, ulong revision) => $"{draft.Secret}.{index}";
@@ -48,8 +50,10 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
             return null;
         }
 
+        // An index beyond the read index is of another log, for example from before a restore. Waiting would not help.
+        Task? caughtUp = state.AppliedIndex < index ? CatchUp?.Invoke() : null;
         long deadlineMs = clock.NowMs + MaxWaitMs;
-        while (state.AppliedIndex < index && clock.NowMs < deadlineMs)
+        while (state.AppliedIndex < index && caughtUp is not { IsCompleted: true } && clock.NowMs < deadlineMs)
         {
             await Task.Delay(PollInterval, clock.Time, cancellation);
         }
@@ -134,6 +138,8 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
 
     public string? OwnerOf(string token) => TryRead(token, out string fingerprint, out ulong index) ? Find(fingerprint, index)?.User : null;
 
+    public void Remove(string fingerprint) => _tokens.TryRemove(fingerprint, out _);
+
     void ITokenRegistry.Assign(string user, string fingerprint, ulong index)
     {
         // Replaying the log must not restore tokens from before the restart, which may have expired.
@@ -179,7 +185,7 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
         index = 0;
         int dotIndex = token.LastIndexOf('.');
         bool isToken = dotIndex > 0 && ulong.TryParse(token.AsSpan(dotIndex + 1), NumberStyles.None, CultureInfo.InvariantCulture, out index);
-        fingerprint = isToken ? FingerprintOf(token[..dotIndex]) : "";
+        fingerprint = isToken ? TokenFingerprint.OfToken(token) : "";
         return isToken;
     }
 
@@ -233,8 +239,6 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
             }
         }
     }
-
-    private static string FingerprintOf(string secret) => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
 
     private sealed class StoredToken(string user, ulong index)
     {

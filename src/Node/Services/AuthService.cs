@@ -114,6 +114,12 @@ internal sealed class AuthService(
         {
             change.HashedPassword = await passwords.HashAsync(request.Password, context.Cancellation);
         }
+        else if (request.HashedPassword.Length > 0)
+        {
+            change.HashedPassword = PasswordHash.IsValidBase64(request.HashedPassword)
+                ? request.HashedPassword
+                : throw new EtcdException(StatusCode.InvalidArgument, "etcdserver: hashedPassword is not a bcrypt hash in base64");
+        }
 
         return await ProposeAsync(
             new InternalRaftRequest { AuthUserChangePassword = change }, static (AuthUserChangePasswordResponse response) => response.Header, context);

@@ -123,7 +123,7 @@ internal sealed class LeaseService(
             await authorizer.RequireAsync(
                 context,
                 response,
-                static (answer, state, identity) => answer.Keys.Select(key => state.CheckRead(identity, key, ByteString.Empty)).FirstOrDefault(static error => error is not null));
+                static (answer, state, identity) => state.CheckLeaseKeys(identity, answer.Keys));
         }
 
         response.Header = headers.At(stateMachine.Kv.CurrentRevision);

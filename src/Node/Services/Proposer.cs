@@ -118,7 +118,7 @@ internal sealed class Proposer(
     private async ValueTask<TResponse> ProposeAsUserAsync<TResponse>(InternalRaftRequest request, CallContext context, bool isPriority)
         where TResponse : class, IMessage
     {
-        AuthIdentity identity = await authorizer.IdentifyAsync(context);
+        AuthIdentity identity = await authorizer.IdentifyProposerAsync(request, context);
         for (int attempt = 1; ; attempt++)
         {
             request.Header = await authorizer.CreateHeaderAsync(request, identity, context);
@@ -128,7 +128,7 @@ internal sealed class Proposer(
             }
             catch (EtcdException error) when (error.Error == EtcdErrors.AuthOldRevision && attempt < MaxAttempts)
             {
-                AuthIdentity newIdentity = await authorizer.IdentifyAsync(context);
+                AuthIdentity newIdentity = await authorizer.IdentifyProposerAsync(request, context);
                 if (newIdentity == identity && identity.Token is null)
                 {
                     throw;
@@ -160,7 +160,12 @@ internal sealed class Proposer(
         if (request is { Put: not null } or { Txn: not null } or { DeleteRange: not null } or { LeaseRevoke: not null })
         {
             EntryOrigin.ReserveTime(request);
-            request.Origin = (security.KeepsOriginAddresses ? context.Origin?.Encoded : context.Origin?.WithoutAddress) ?? ByteString.Empty;
+            request.Origin = OriginOf(context);
+        }
+        else if (request.LeaseGrant is not null)
+        {
+            // Only for findings. A grant makes no revision, so no release stores its origin.
+            request.Origin = OriginOf(context);
         }
         else if (request.Follow is not null)
         {
@@ -227,6 +232,9 @@ internal sealed class Proposer(
         return result.Response as TResponse
             ?? throw new InvalidOperationException($"Applying returned {result.Response?.Descriptor.Name ?? "no response"} instead of {typeof(TResponse).Name}.");
     }
+
+    private ByteString OriginOf(CallContext context) =>
+        (security.KeepsOriginAddresses ? context.Origin?.Encoded : context.Origin?.WithoutAddress) ?? ByteString.Empty;
 
     /// <summary>
     /// Everything else goes first: revocations and checkpoints of leases, alarms, logins, heartbeats of runs, and the work of members.

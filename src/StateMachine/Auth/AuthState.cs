@@ -80,6 +80,11 @@ public sealed class AuthState
         FindPermissions(caller, out UserPermissions? permissions)
         ?? DenyUnless(permissions?.MayRead(key, rangeEnd) != false && caller.Token?.MayRead(key, rangeEnd) != false);
 
+    /// <summary>Checks that the caller may see the keys of a lease. As in etcd, root may also with an outdated JWT.</summary>
+    public EtcdError? CheckLeaseKeys(AuthIdentity caller, IEnumerable<ByteString> keys) => CheckRoot(caller) is null
+        ? null
+        : keys.Select(key => CheckRead(caller, key, ByteString.Empty)).FirstOrDefault(static error => error is not null);
+
     /// <summary>Checks exactly the range that the watcher would see, also for an empty key or an open end.</summary>
     public EtcdError? CheckWatch(in AuthIdentity caller, WatchCreateRequest request)
     {

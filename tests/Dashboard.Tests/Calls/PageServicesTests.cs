@@ -33,7 +33,8 @@ public sealed class PageServicesTests
 
     /// <summary>All service interfaces, found by reflection, so that new ones are tested too.</summary>
     private static readonly Type[] AllContracts = [.. typeof(IKeyValueService).Assembly.GetTypes()
-        .Where(type => type is { IsInterface: true, Namespace: "WebEtcd.Shared.Services" or "WebEtcd.Shared.Playground" } && type != typeof(ICallerService) && type != typeof(IWatchSession))];
+        .Where(type => type is { IsInterface: true, Namespace: "WebEtcd.Shared.Services" or "WebEtcd.Shared.Playground" }
+            && type != typeof(ISignOutService) && type != typeof(ICallerService) && type != typeof(IWatchSession))];
 
     public static TheoryData<Type> Contracts => [.. AllContracts, typeof(IClusterArchive), typeof(ISlowRequestReader), typeof(IFindingSource)];
 

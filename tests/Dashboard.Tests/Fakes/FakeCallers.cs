@@ -12,6 +12,8 @@ internal sealed class FakeCallers : ICallerService
     /// <summary>The user of calls without a valid token; null refuses them.</summary>
     public string? AnybodyIs { get; set; }
 
+    public EtcdError Refusal { get; init; } = EtcdErrors.InvalidAuthToken;
+
     public bool IsAuthenticationEnabled { get; set; } = true;
 
     /// <summary>All users have the role root.</summary>
@@ -25,5 +27,5 @@ internal sealed class FakeCallers : ICallerService
 
     public ValueTask<string> NameAsync(CallContext context) => context.Token is { } token && Names.TryGetValue(token, out string? name)
         ? ValueTask.FromResult(name)
-        : ValueTask.FromResult(AnybodyIs ?? throw new EtcdException(EtcdErrors.InvalidAuthToken));
+        : ValueTask.FromResult(AnybodyIs ?? throw new EtcdException(Refusal));
 }

@@ -5,6 +5,7 @@ using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
@@ -59,6 +60,18 @@ public sealed class ConnectionTests : IAsyncDisposable
         _context.Services.AddSingleton<ICallerService>(new FakeCallers());
         _context.Open<SessionNote>("/ui/changes");
         Assert.Equal("ui/login?to=/ui/changes", _context.JSInterop.VerifyInvoke("webetcd.openLogin").Arguments[0]);
+    }
+
+    [Theory]
+    [InlineData("/ui/keys", true, 1)]
+    [InlineData("/ui/users", true, 0)]
+    [InlineData("/ui/users", false, 1)]
+    public void Only_the_Access_page_stays_open_with_an_outdated_JWT(string address, bool isOutdated, int logins)
+    {
+        EtcdError refusal = isOutdated ? EtcdErrors.AuthOldRevision : EtcdErrors.InvalidAuthToken;
+        _context.Services.AddSingleton<ICallerService>(new FakeCallers { Refusal = refusal });
+        _context.Open<SessionNote>(address);
+        Assert.Equal(logins, _context.JSInterop.Invocations.Count(call => call.Identifier == "webetcd.openLogin"));
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

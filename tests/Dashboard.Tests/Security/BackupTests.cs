@@ -80,7 +80,7 @@ public sealed class BackupTests
     private static async Task<HttpResponseMessage> AskAsync(PageHost host, string from = "same-origin")
     {
         using HttpRequestMessage request = new(HttpMethod.Get, new Uri("/ui/backup", UriKind.Relative));
-        request.Headers.Add("Cookie", "webetcd-session=token-1");
+        request.Headers.Add("Cookie", "webetcd-session-cdf818194e3a8c32=token-1");
         request.Headers.Add("Sec-Fetch-Site", from);
         return await host.Client.SendAsync(request, TestContext.Current.CancellationToken);
     }

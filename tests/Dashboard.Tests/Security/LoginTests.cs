@@ -34,7 +34,7 @@ public sealed class LoginTests
         using HttpResponseMessage welcome = await SignInAsync(host, "right", Wanted);
         Assert.Equal(HttpStatusCode.SeeOther, welcome.StatusCode);
         Assert.Equal(Wanted, welcome.Headers.Location?.OriginalString);
-        Assert.Contains("webetcd-session=token-1", Assert.Single(welcome.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
+        Assert.Contains("webetcd-session-cdf818194e3a8c32=token-1", Assert.Single(welcome.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -17,7 +17,7 @@ public sealed class MoveTests
         await using PageHost host = await StartAsync();
         using HttpResponseMessage answer = await MoveAsync(host, Old, "ticket-1", Target);
         string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-        Assert.Contains("webetcd-session=token-1", Assert.Single(answer.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
+        Assert.Contains("webetcd-session-cdf818194e3a8c32=token-1", Assert.Single(answer.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
         Assert.Contains($"content=\"{WebUtility.HtmlEncode(Page)}\"", content, StringComparison.Ordinal);
         Assert.Contains($"content=\"{Target[1..]}\"", content, StringComparison.Ordinal);
         Assert.Null(answer.Headers.Location);

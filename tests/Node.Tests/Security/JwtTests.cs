@@ -4,6 +4,7 @@ using System.Text;
 using WebEtcd.Cli;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
+using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -90,6 +91,57 @@ public sealed class JwtTests : IDisposable
         Assert.Equal(EtcdErrors.AuthOldRevision, await RpcMatrixTests.ErrorOfAsync(() => node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("own") }, alice).AsTask()));
         Assert.Equal(EtcdErrors.AuthOldRevision, await RpcMatrixTests.ErrorOfAsync(() => node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("own") }, alice).AsTask()));
     }
+
+    [Theory]
+    [InlineData("root", "rpw")]
+    [InlineData("alice", "apw")]
+    public async Task Only_root_keeps_its_leases_with_an_outdated_token(string user, string password)
+    {
+        await using AuthNode node = await StartNodeAsync();
+        CallContext caller = await node.LoginAsync(user, password);
+        await node.Leases.GrantAsync(new() { ID = 7, TTL = 600 }, caller);
+        Assert.Null(await node.PutAsync("/app/a", caller, lease: 7));
+
+        await node.AddUserAsync("bob", "bpw", await node.LoginAsync("root", "rpw"));
+
+        // Applying still refuses an old revision, as earlier releases do.
+        var entry = new InternalRaftRequest { LeaseRevoke = new() { ID = 7 } };
+        Assert.Equal(EtcdErrors.AuthOldRevision, node.Runtime.State.Machine.CheckChangePermissions(entry, new AuthIdentity(user, 1)));
+        EtcdError? expected = user == "root" ? null : EtcdErrors.AuthOldRevision;
+        Assert.Equal(EtcdErrors.AuthOldRevision, await node.PutAsync("/app/b", caller, lease: 7));
+        Assert.Equal(expected, await TokenNode.ErrorOfAsync(node.Leases.KeepAliveAsync(new() { ID = 7 }, caller)));
+        Assert.Equal(expected, await TokenNode.ErrorOfAsync(node.Leases.TimeToLiveAsync(new() { ID = 7, Keys = true }, caller)));
+        Assert.Equal(expected, await TokenNode.ErrorOfAsync(node.Leases.RevokeAsync(new() { ID = 7 }, caller)));
+    }
+
+    [Fact]
+    public async Task An_outdated_token_is_no_session_of_a_page_and_can_be_signed_out()
+    {
+        await using AuthNode node = await StartNodeAsync();
+        ICallerService callers = node.Get<ICallerService>();
+        CallContext root = await node.LoginAsync("root", "rpw");
+        var page = new CallContext { Token = root.Token, IsFromPage = true };
+        Assert.Equal("root", await callers.NameAsync(page));
+
+        await node.AddUserAsync("bob", "bpw", root);
+        Assert.Equal(EtcdErrors.AuthOldRevision, await TokenNode.ErrorOfAsync(callers.NameAsync(page)));
+        Assert.Equal("root", await callers.NameAsync(root));
+
+        await node.Get<ISignOutService>().SignOutAsync(root.Token!);
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await TokenNode.ErrorOfAsync(callers.NameAsync(root)));
+    }
+
+    [Fact]
+    public void Two_logins_at_the_same_time_have_different_fingerprints()
+    {
+        TokenOptions options = OptionsOf("HS256", "one");
+        JwtTokens tokens = new(options, JwtKey.Load(options), new ManualTime());
+        string LogIn() => TokenFingerprint.OfToken(tokens.Finish(tokens.Begin(), "5", "alice", 3));
+        Assert.NotEqual(LogIn(), LogIn());
+    }
+
+    private Task<AuthNode> StartNodeAsync() =>
+        TokenNode.StartAsync(null, "--auth-token", $"jwt,sign-method=HS256,priv-key={OptionsOf("HS256", "one").PrivateKeyFile}");
 
     private static JwtTokens Open(TokenOptions options) => new(options, JwtKey.Load(options), TimeProvider.System);
 

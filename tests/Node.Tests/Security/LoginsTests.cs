@@ -1,6 +1,9 @@
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Security;
+using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.Node.Tests.Security;
@@ -17,15 +20,59 @@ public sealed class LoginsTests
         {
             for (int i = 0; i < 10 * FailedLogins.MaxFailuresOfUser; i++)
             {
-                failures.RecordFailure("alice", caller.Peer);
+                failures.RecordFailure("alice", caller);
             }
         });
         using PasswordChecker passwords = new(4, clock);
         AuthStore auth = node.Get<AuthStore>();
         Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, failures);
 
-        Assert.Equal(EtcdErrors.TooManyRequests, await TokenNode.ErrorOfAsync(logins.VerifyAsync(auth.State, "alice", "apw", caller)));
+        Assert.Equal(FailedLogins.UserThrottled, await TokenNode.ErrorOfAsync(logins.VerifyAsync(auth.State, "alice", "apw", caller)));
     }
+
+    [Fact]
+    public void An_old_password_throttles_only_its_user_and_its_forwarded_address()
+    {
+        ManualTime time = new();
+        FailedLogins failures = new(time);
+        for (int i = 0; i < 7200; i++)
+        {
+            time.Advance(TimeSpan.FromSeconds(0.5));
+            CallContext job = Forwarded("10.0.0.1", $"127.0.0.1:{i}");
+            if (RefusalOf(failures, "root", job) is null)
+            {
+                failures.RecordFailure("root", job);
+            }
+
+            Assert.Null(RefusalOf(failures, "root", Forwarded("10.0.0.2")));
+            Assert.Null(RefusalOf(failures, "bob", job));
+        }
+
+        EtcdError refusal = RefusalOf(failures, "root", Forwarded("10.0.0.1"))!;
+        Assert.Equal(EtcdErrors.TooManyRequests, refusal with { Detail = null });
+        Assert.StartsWith("Too many logins as this user have failed", ErrorText.Of(refusal), StringComparison.Ordinal);
+        Assert.Null(RefusalOf(failures, "root", new CallContext { Peer = "10.0.0.1:1" }));
+    }
+
+    [Fact]
+    public void Changing_forwarded_addresses_do_not_lift_the_limit_of_the_connection()
+    {
+        FailedLogins failures = new(new ManualTime());
+        for (int i = 0; i < FailedLogins.MaxFailuresOfAddress; i++)
+        {
+            Assert.Null(RefusalOf(failures, "root", Forwarded($"10.0.0.{i}")));
+            failures.RecordFailure("root", Forwarded($"10.0.0.{i}"));
+        }
+
+        Assert.Equal(FailedLogins.AddressThrottled, RefusalOf(failures, "root", Forwarded("10.0.1.1")));
+        Assert.Null(RefusalOf(failures, "root", Forwarded("10.0.1.1", "127.0.0.2:1")));
+    }
+
+    private static CallContext Forwarded(string client, string proxy = "127.0.0.1:1") =>
+        new() { Peer = proxy, Origin = new CallOrigin(ChangeSource.Rest, client) };
+
+    private static EtcdError? RefusalOf(FailedLogins failures, string user, CallContext caller) =>
+        ((EtcdException?)Record.Exception(() => failures.Check(user, caller)))?.Error;
 
     /// <summary>The checker reads the clock when it has verified a password, so the action runs in the middle of the attempt.</summary>
     private sealed class ClockWithAction(Action action) : TimeProvider

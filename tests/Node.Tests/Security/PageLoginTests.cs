@@ -31,6 +31,20 @@ public sealed class PageLoginTests
         await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("k") }, Page(token));
     }
 
+    [Fact]
+    public async Task Signing_out_ends_a_session_that_began_without_a_quorum()
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        string leaving = await SignInAsync(node, "root", "rpw");
+        string other = await SignInAsync(node, "root", "rpw");
+
+        await node.Get<ISignOutService>().SignOutAsync(leaving);
+
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await node.GetAsync("k", Page(leaving)));
+        Assert.Null(await node.GetAsync("k", Page(other)));
+    }
+
     [Theory]
     [InlineData("new password")]
     [InlineData("rpw")]
@@ -62,7 +76,7 @@ public sealed class PageLoginTests
             Assert.Equal(EtcdErrors.AuthFailed, await RpcMatrixTests.ErrorOfAsync(() => SignInAsync(node, "root", "wrong")));
         }
 
-        Assert.Equal(EtcdErrors.TooManyRequests, await RpcMatrixTests.ErrorOfAsync(() => SignInAsync(node, "root", "rpw")));
+        Assert.Equal(FailedLogins.UserThrottled, await RpcMatrixTests.ErrorOfAsync(() => SignInAsync(node, "root", "rpw")));
     }
 
     private static CallContext Page(string? token) => new() { Token = token, Peer = "dashboard", AcceptsLocalState = true, IsFromPage = true };

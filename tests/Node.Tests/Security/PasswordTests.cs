@@ -82,19 +82,33 @@ public sealed class PasswordTests
         await Assert.ThrowsAsync<EtcdException>(() => checker.HashAsync(new string('x', 73), TestContext.Current.CancellationToken).AsTask());
     }
 
-    [Fact]
-    public void Failed_logins_slow_down_only_their_own_address()
+    [Theory]
+    [InlineData("", "hashed")]
+    [InlineData("plain", "plain")]
+    public async Task A_hash_sets_the_password_unless_the_request_has_one(string password, string expected)
     {
-        var failures = new FailedLogins(TimeProvider.System);
-        for (int i = 0; i < FailedLogins.MaxFailuresOfUser; i++)
-        {
-            failures.Check("alice", "10.0.0.1:1");
-            failures.RecordFailure("alice", $"10.0.0.1:{i}");
-        }
+        await using AuthNode node = await TokenNode.StartAsync();
+        string hash = ByteString.CopyFromUtf8(PasswordHash.Of("hashed"u8, 4)).ToBase64();
+        var change = new AuthUserChangePasswordRequest { Name = "alice", Password = password, HashedPassword = hash };
 
-        Assert.Equal(EtcdErrors.TooManyRequests, Assert.Throws<EtcdException>(() => failures.Check("alice", "10.0.0.1:9")).Error);
-        failures.Check("alice", "10.0.0.2:1");
-        failures.Check("bob", "10.0.0.1:1");
+        await node.Auth.UserChangePasswordAsync(change, await node.LoginAsync("root", "rpw"));
+
+        await node.LoginAsync("alice", expected);
+        await Assert.ThrowsAsync<EtcdException>(() => node.LoginAsync("alice", "apw"));
+    }
+
+    [Theory]
+    [InlineData("$2a$04$")]
+    [InlineData("eA==")]
+    public async Task An_invalid_hash_is_refused_and_the_password_stays(string hash)
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        var change = new AuthUserChangePasswordRequest { Name = "alice", HashedPassword = hash };
+
+        EtcdError? error = await TokenNode.ErrorOfAsync(node.Auth.UserChangePasswordAsync(change, await node.LoginAsync("root", "rpw")));
+
+        Assert.Equal(StatusCode.InvalidArgument, error?.Code);
+        await node.LoginAsync("alice", "apw");
     }
 
     private static async Task CheckAsync(string password, string hash)

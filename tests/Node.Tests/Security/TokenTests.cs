@@ -4,6 +4,7 @@ using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.StateMachine.Auth;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
 
@@ -136,6 +137,24 @@ public sealed class TokenTests
     {
         Assert.Null(await _here.ReadAsync(_token[..^1] + "6", 1, TestContext.Current.CancellationToken));
         Assert.Equal(1, _witness.Asked);
+    }
+
+    [Theory]
+    [InlineData(Index - 1, null)]
+    [InlineData(Index, User)]
+    public async Task A_token_from_a_later_index_waits_only_for_the_read_index(ulong readIndex, string? expected)
+    {
+        // The clock stands still, so only the read index can end the wait.
+        TaskCompletionSource caughtUp = new();
+        _here.CatchUp = () => caughtUp.Task;
+        _state.AppliedIndex = Index - 2;
+        Task<string?> read = ReadAsync();
+        Assert.False(read.IsCompleted);
+
+        _state.AppliedIndex = readIndex;
+        caughtUp.SetResult();
+
+        Assert.Equal(expected, await read.Soon());
     }
 
     private async Task<string?> ReadAsync() => (await _here.ReadAsync(_token, 1, TestContext.Current.CancellationToken))?.User;

@@ -99,6 +99,23 @@ public sealed class WatchRightsTests
     }
 
     [Fact]
+    public async Task A_stream_ends_if_its_user_was_made_anew_while_authentication_was_off()
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        await using IWatchSession session = node.Get<IWatchService>().Open(await node.LoginAsync("alice", "apw"));
+        await WatchAsync(session, "/app/a");
+
+        await node.Auth.DisableAsync(new AuthDisableRequest(), await node.LoginAsync("root", "rpw"));
+        await node.Auth.UserDeleteAsync(new() { Name = "alice" }, CallContext.None);
+        await node.AddUserAsync("alice", "other");
+        await node.Auth.UserGrantRoleAsync(new() { User = "alice", Role = "alice" }, CallContext.None);
+        await node.Auth.EnableAsync(new AuthEnableRequest(), CallContext.None);
+        await node.PutAsync("/app/a", await node.LoginAsync("root", "rpw"));
+
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await TokenNode.ErrorOfAsync(session.Responses.WaitToReadAsync(Cancellation)).Soon());
+    }
+
+    [Fact]
     public async Task Turning_authentication_on_ends_the_watches_of_strangers_only()
     {
         await using AuthNode node = await StartAsync();

@@ -67,6 +67,12 @@ internal sealed class WatchRights(
     {
         lock (_lock)
         {
+            if (context.Token is not null && _caller.User is { } user && after.FindUser(user) is null)
+            {
+                // Also while authentication is off: the login must not pass to a new user with the same name.
+                _caller = default;
+            }
+
             if (!after.IsEnabled || stream.WatcherCount == 0 || after.GivesSameRights(_caller.User, before))
             {
                 return;

@@ -72,7 +72,8 @@ internal static class ServiceProblems
 
         if (error == EtcdErrors.InvalidAuthToken)
         {
-            return new Problem(401, "bad_token", "The token is invalid, revoked or expired. Get a new one on the page Access, or at /api/v1/tokens.");
+            const string Cause = "The token is invalid, revoked, expired, signed out, or from before a restore.";
+            return new Problem(401, "bad_token", $"{Cause} Get a new one on the page Access, or at /api/v1/tokens.");
         }
 
         if (error == EtcdErrors.AuthOldRevision)

@@ -1,0 +1,122 @@
+using System.Collections.Concurrent;
+using Google.Protobuf;
+using WebEtcd.Node.Options;
+using WebEtcd.Peers;
+using WebEtcd.Shared.Protos.Tokens;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Security;
+
+/// <summary>
+/// Ends logins, and sends the <see cref="SignOutList"/> to the other members. It uses no log entry, so it works
+/// without a quorum and beside earlier releases. Each member passes on all rows that it has, so a member that
+/// was down or cut off gets them from any other.
+/// </summary>
+/// <param name="findOthers">Returns the IDs of the other members.</param>
+internal sealed class SignOutService(
+    SignOutList list,
+    ITokenFormat tokens,
+    SimpleTokens simpleTokens,
+    LocalSessions sessions,
+    SecurityOptions options,
+    IPeerTransport peers,
+    Func<IReadOnlyList<ulong>> findOthers,
+    TimeProvider time) : BackgroundService, ISignOutService
+{
+    /// <summary>Added to the life of a token: clocks differ, and a member that is cut off extends a simple token.</summary>
+    public static readonly TimeSpan ExtraRetention = TimeSpan.FromDays(1);
+
+    private static readonly TimeSpan SendInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>For each member, the position in this member's list up to which it has confirmed the rows.</summary>
+    private readonly ConcurrentDictionary<ulong, (ulong ListId, long Position)> _confirmed = new();
+
+    public async Task SignOutAsync(string token)
+    {
+        sessions.End(token);
+
+        // Only valid tokens get a row, so that a caller without a login cannot fill the list.
+        if (list.Contains(token) || await tokens.ReadAsync(token, revision: 0, CancellationToken.None) is not { } owner)
+        {
+            return;
+        }
+
+        TimeSpan life = options.AuthToken.SignMethod is null
+            ? TimeSpan.FromSeconds(options.AuthTokenTtlSeconds)
+            : options.AuthToken.TimeToLive;
+        var row = new SignOutRow
+        {
+            Fingerprint = TokenFingerprint.OfToken(token),
+            User = owner.User,
+            RemainingMs = (long)(life.TotalMilliseconds + ExtraRetention.TotalMilliseconds),
+        };
+        var request = new SignOutsRequest { Rows = { row } };
+        Answer(request);
+        await Task.WhenAll(findOthers().Select(member => SendAsync(member, request, CancellationToken.None)));
+    }
+
+    public SignOutsResponse Answer(SignOutsRequest request)
+    {
+        list.Add(request.Rows);
+        foreach (SignOutRow row in request.Rows)
+        {
+            // Otherwise a member that starts could copy the token before it gets the row.
+            simpleTokens.Remove(row.Fingerprint);
+        }
+
+        return new SignOutsResponse { ListId = list.Id };
+    }
+
+    /// <summary>Sends each member the rows that it lacks. Calls no member while the list is empty.</summary>
+    public Task SendMissingAsync(CancellationToken cancellation)
+    {
+        if (!list.HasRows)
+        {
+            return Task.CompletedTask;
+        }
+
+        list.RemoveExpired();
+        IReadOnlyList<ulong> others = findOthers();
+        foreach (ulong removed in _confirmed.Keys.Except(others))
+        {
+            _confirmed.TryRemove(removed, out _);
+        }
+
+        return Task.WhenAll(others.Select(member => SendMissingAsync(member, cancellation)));
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(SendInterval, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            await SendMissingAsync(stoppingToken);
+        }
+    }
+
+    private async Task SendMissingAsync(ulong member, CancellationToken cancellation)
+    {
+        // The first call is empty, so a member that is silent or has an earlier release costs little.
+        (ulong listId, long position) = _confirmed.GetValueOrDefault(member);
+        var request = new SignOutsRequest();
+        while (await SendAsync(member, request, cancellation) is { } response)
+        {
+            position = response.ListId == listId ? position : 0;
+            listId = response.ListId;
+            _confirmed[member] = (listId, position);
+            (request, position) = list.ReadAfter(position);
+            if (request.Rows.Count == 0)
+            {
+                return;
+            }
+        }
+    }
+
+    private async Task<SignOutsResponse?> SendAsync(ulong member, SignOutsRequest request, CancellationToken cancellation)
+    {
+        PeerAnswer<SignOutsResponse> answer = await peers.AskAsync(
+            member, PeerMethod.SignOuts, request.ToByteArray(), SignOutsResponse.Parser.ParseFrom, CallTimeout, time, cancellation);
+        return answer.Value;
+    }
+}

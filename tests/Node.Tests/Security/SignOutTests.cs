@@ -1,0 +1,155 @@
+using Google.Protobuf;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Security;
+using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Testing;
+using WebEtcd.Peers;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos.Tokens;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Node.Tests.Security;
+
+/// <summary>Three members with their own lists of sign-outs. They take their tokens from one node.</summary>
+public sealed class SignOutTests : IAsyncLifetime
+{
+    private readonly ManualTime _time = new();
+    private readonly SignOutList[] _lists = new SignOutList[3];
+    private readonly SignOutService[] _members = new SignOutService[3];
+    private AuthNode _node = null!;
+    private ulong? _down;
+    private int _calls;
+    private int _sentRows;
+
+    public async ValueTask InitializeAsync()
+    {
+        _node = await TokenNode.StartAsync();
+        for (ulong member = 0; member < 3; member++)
+        {
+            Start(member);
+        }
+    }
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Fact]
+    public async Task A_login_stays_ended_although_another_member_still_has_its_token()
+    {
+        CallContext leaving = await _node.LoginAsync("root", "rpw");
+        CallContext other = await _node.LoginAsync("root", "rpw");
+        SimpleTokens tokens = _node.Get<SimpleTokens>();
+        ListTokensResponse before = tokens.List(new ListTokensRequest());
+
+        await _node.Get<ISignOutService>().SignOutAsync(leaving.Token!);
+        Assert.Single(tokens.List(new ListTokensRequest()).Tokens);
+        Assert.True(await tokens.CopyFromAsync(_ => Task.FromResult(before)));
+
+        var respelled = new CallContext { Token = leaving.Token!.Replace(".", ".0", StringComparison.Ordinal) };
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await _node.PutAsync("k", leaving));
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await _node.GetAsync("k", respelled));
+        Assert.Null(await _node.PutAsync("k", other));
+    }
+
+    [Fact]
+    public async Task Invalid_and_named_tokens_leave_no_row()
+    {
+        CreatedToken named = await _node.CreateTokenAsync("alice");
+        foreach (string token in (string[])["", "x", "x.1", "x.999999", named.Secret])
+        {
+            await _node.Get<ISignOutService>().SignOutAsync(token);
+        }
+
+        Assert.False(_node.Get<SignOutList>().HasRows);
+        Assert.Null(await _node.GetAsync("/app/a", named.Caller()));
+    }
+
+    [Fact]
+    public async Task A_member_that_was_down_gets_the_sign_out_from_any_other()
+    {
+        string token = (await _node.LoginAsync("root", "rpw")).Token!;
+        _down = 2;
+        await _members[0].SignOutAsync(token);
+        await SendAsync(1);
+        Assert.Equal([true, true, false], _lists.Select(list => list.Contains(token)));
+
+        _down = 0;
+        await SendAsync(1);
+        Assert.True(_lists[2].Contains(token));
+    }
+
+    [Fact]
+    public async Task Rows_are_sent_once_and_again_after_a_restart()
+    {
+        const int Rows = (2 * SignOutList.MaxRowsPerCall) + 1;
+        _lists[0].Add(Enumerable.Range(0, Rows).Select(i => RowOf($"{i}.1", "ann")));
+        await SendAsync(0);
+        await SendAsync(0);
+        Assert.Equal(2 * Rows, _sentRows);
+
+        Start(2);
+        await SendAsync(0);
+        Assert.Equal(3 * Rows, _sentRows);
+        Assert.All(Enumerable.Range(0, Rows), i => Assert.True(_lists[2].Contains($"{i}.1")));
+    }
+
+    [Fact]
+    public async Task Rows_outlast_their_tokens_and_then_all_calls_end()
+    {
+        string token = (await _node.LoginAsync("root", "rpw")).Token!;
+        await _members[0].SignOutAsync(token);
+        _time.Advance(SignOutService.ExtraRetention);
+        await SendAsync(0, 1, 2);
+        Assert.All(_lists, list => Assert.True(list.Contains(token)));
+
+        _time.Advance(TimeSpan.FromSeconds(_node.Get<SecurityOptions>().AuthTokenTtlSeconds));
+        await SendAsync(0, 1, 2);
+        _calls = 0;
+        await SendAsync(0, 1, 2);
+        Assert.Equal(0, _calls);
+    }
+
+    [Fact]
+    public void A_full_list_drops_the_oldest_rows_of_the_user_with_most()
+    {
+        SignOutList list = _lists[0];
+        list.Add([RowOf("root.1", "root"), RowOf("old.1", "ann")]);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        list.Add(Enumerable.Range(1, SignOutList.MaxRows - 1).Select(i => RowOf($"{i}.1", "ann")));
+
+        Assert.Equal((true, false, true), (list.Contains("root.1"), list.Contains("old.1"), list.Contains("1.1")));
+    }
+
+    private static SignOutRow RowOf(string token, string user) =>
+        new() { Fingerprint = TokenFingerprint.OfToken(token), User = user, RemainingMs = 60_000 };
+
+    private Task SendAsync(params int[] senders) =>
+        Task.WhenAll(senders.Select(sender => _members[sender].SendMissingAsync(TestContext.Current.CancellationToken)));
+
+    private void Start(ulong member)
+    {
+        _lists[member] = new SignOutList(_time);
+        _members[member] = new SignOutService(
+            _lists[member],
+            _node.Get<ITokenFormat>(),
+            _node.Get<SimpleTokens>(),
+            _node.Get<LocalSessions>(),
+            _node.Get<SecurityOptions>(),
+            new FakeLinks { Answer = Answer },
+            () => [(member + 1) % 3, (member + 2) % 3],
+            new NoTimeouts());
+    }
+
+    private ReadOnlyMemory<byte> Answer(ulong member, PeerMethod method, ReadOnlyMemory<byte> bytes)
+    {
+        SignOutsRequest request = SignOutsRequest.Parser.ParseFrom(bytes.Span);
+        Interlocked.Increment(ref _calls);
+        Interlocked.Add(ref _sentRows, request.Rows.Count);
+        return member == _down ? throw new EtcdException(EtcdErrors.Timeout) : _members[member].Answer(request).ToByteArray();
+    }
+
+    private sealed class NoTimeouts : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+    }
+}
