@@ -19,6 +19,11 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
     /// <summary>Growth within ten minutes that fills the quota in less than two hours.</summary>
     private const double MinGrowthShareOfQuota = 0.1;
 
+    private const double MinLeaseShareOfQuota = 0.1;
+
+    /// <summary>Below this, a NOSPACE alarm comes from the disk or the memory.</summary>
+    private const double MinUsedShareOfQuota = 0.8;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(BusiestPeriod, BusiestOrder), (long BuiltAt, BusiestReport Report)> _reports = [];
 
@@ -27,7 +32,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
     public Finding Explain(Finding finding) => finding.Blames switch
     {
         Blame.Writers => finding with { Names = NameWriter() },
-        Blame.Growth => finding with { Names = NameGrowth() },
+        Blame.Growth => BlameLeases(finding) ?? finding with { Names = NameGrowth() },
         _ => finding,
     };
 
@@ -67,6 +72,33 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
         return hasLargeWrites || ShareOfFirstClient(byBytes, BusiestOrder.Bytes) >= ShareOfFirstClient(byWrites, BusiestOrder.Writes)
             ? Describe(byBytes, BusiestOrder.Bytes)
             : Describe(byWrites, BusiestOrder.Writes);
+    }
+
+    /// <summary>Null unless leases take more of a nearly full quota than the keys that were written lately.</summary>
+    private Finding? BlameLeases(Finding finding)
+    {
+        if (history.Leases is not { } leases || quotaBytes == 0)
+        {
+            return null;
+        }
+
+        (long leaseBytes, long keyBytes) = leases.QuotaBytes;
+        if (leaseBytes < quotaBytes * MinLeaseShareOfQuota
+            || leaseBytes + keyBytes < quotaBytes * MinUsedShareOfQuota
+            || leaseBytes <= Math.Min(keyBytes, ReportOf(BusiestPeriod.Hour, BusiestOrder.Bytes).Total.Bytes))
+        {
+            return null;
+        }
+
+        string disarm = finding.Code == FindingCodes.NoSpace ? " Then run etcdctl alarm disarm." : "";
+        return finding with
+        {
+            Cause = $"{finding.Cause} {Units.Count(leases.Count)} leases take {LoadText.Share(leaseBytes, quotaBytes)} of the quota.",
+            NextStep = "Fix the client that grants so many leases, and revoke them or let them expire. "
+                + $"If you need them all, restart the members with a larger --quota-backend-bytes.{disarm}",
+            Blames = Blame.None,
+            Names = leases.Names,
+        };
     }
 
     private string? NameGrowth() => Describe(ReportOf(BusiestPeriod.Hour, BusiestOrder.Bytes), BusiestOrder.Bytes);

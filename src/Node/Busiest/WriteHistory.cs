@@ -47,6 +47,9 @@ internal sealed class WriteHistory : IChangeObserver
         };
     }
 
+    /// <summary>Gets the grants of leases, which change no key.</summary>
+    public LeaseHolders? Leases { get; init; }
+
     public void OnRequest(InternalRaftRequest request)
     {
         // Entries that are replayed or caught up after a start, and the first copy of another cluster, are no current load.
@@ -56,13 +59,17 @@ internal sealed class WriteHistory : IChangeObserver
         // Changes of another cluster are copied as root, but their client is unknown.
         string user = request.Follow is null ? request.Header?.Username ?? "" : "";
         string token = request.Header?.Token?.Name ?? "";
-        if (_writer.Is(request.Origin, user, token))
+        if (!_writer.Is(request.Origin, user, token))
         {
-            return;
+            // A note makes no other client. Only an origin that is not known yet is decoded to look for one.
+            _writer = _writers.GetValueOrDefault((request.Origin, user, token))
+                ?? GetOrAddWriter(EntryOrigins.WithoutNote(request.Origin), user, token);
         }
 
-        // A note makes no other client. Only an origin that is not known yet is decoded to look for one.
-        _writer = _writers.GetValueOrDefault((request.Origin, user, token)) ?? GetOrAddWriter(EntryOrigins.WithoutNote(request.Origin), user, token);
+        if (request.LeaseGrant is { } grant)
+        {
+            Leases?.OnGrant(grant.ID, _writer);
+        }
     }
 
     public void OnChange(ByteString key, int recordBytes, int growthBytes)
@@ -84,6 +91,7 @@ internal sealed class WriteHistory : IChangeObserver
     public void Rotate()
     {
         DateStart();
+        Leases?.Refresh();
         lock (_periodsGate)
         {
             KeyValuePair<TallyKey, TallyCounts>[] pairs;

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
@@ -20,7 +21,10 @@ internal static class HistoryServices
     {
         services.AddSingleton(new CompactionSchedule(options.Compaction));
         services.AddSingleton(p => new IndexMemory(
-            p.GetRequiredService<EtcdStateMachine>(), () => FindHeaps(p), p.GetRequiredService<ILogger<IndexMemory>>()));
+            p.GetRequiredService<EtcdStateMachine>(), () => FindHeaps(p), p.GetRequiredService<ILogger<IndexMemory>>())
+        {
+            NameLeaseHolder = () => p.GetRequiredService<LeaseHolders>().Names,
+        });
         if (options.Compaction.MaxRetentionPeriod > TimeSpan.Zero)
         {
             services.AddSingleton(p => new HistoryRetention(

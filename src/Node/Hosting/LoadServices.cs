@@ -17,6 +17,7 @@ internal static class LoadServices
     public static IServiceCollection AddLoad(this IServiceCollection services)
     {
         services.AddSingleton(CreateAdmission);
+        services.AddSingleton(p => new LeaseHolders(p.GetRequiredService<EtcdStateMachine>(), Random.Shared));
         services.AddSingleton(CreateHistory);
         services.AddSingleton(p => new LoadFindings(
             p.GetRequiredService<WriteHistory>(), p.GetRequiredService<EtcdStateMachine>().QuotaBytes, p.GetRequiredService<TimeProvider>()));
@@ -38,7 +39,10 @@ internal static class LoadServices
 
     private static WriteHistory CreateHistory(IServiceProvider services)
     {
-        var history = new WriteHistory(services.GetRequiredService<TimeProvider>(), Random.Shared.Next(1 << 30));
+        var history = new WriteHistory(services.GetRequiredService<TimeProvider>(), Random.Shared.Next(1 << 30))
+        {
+            Leases = services.GetRequiredService<LeaseHolders>(),
+        };
         services.GetRequiredService<EtcdStateMachine>().Kv.Observer = history;
         return history;
     }

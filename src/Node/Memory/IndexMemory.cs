@@ -26,6 +26,9 @@ internal sealed partial class IndexMemory(
     private bool _isWarningLogged;
     private bool _isFullLogged;
 
+    /// <summary>Returns a sentence that names the client with most leases, or null.</summary>
+    public Func<string?> NameLeaseHolder { get; init; } = static () => null;
+
     /// <summary>True if a voter has no memory for further keys, versions or leases.</summary>
     public bool IsFull
     {
@@ -135,7 +138,10 @@ internal sealed partial class IndexMemory(
                 "The memory for keys is nearly full",
                 $"Keys, versions and leases take {percent} % of the {limitBytes >> 20} MiB that a member has for them. "
                     + $"{advice.Cause} At 100 %, writes are refused.",
-                advice.Remedy);
+                advice.Remedy)
+            {
+                Names = advice == IndexAdvice.Leases ? NameLeaseHolder() : null,
+            };
         }
     }
 
@@ -156,7 +162,7 @@ internal sealed partial class IndexMemory(
         Finding explained = finding with { Cause = CauseOf(smallest, advice), NextStep = advice.AlarmRemedy };
 
         // The busiest clients and folders are measured by their writes of keys, which say nothing about leases.
-        return advice == IndexAdvice.Leases ? explained with { Blames = Blame.None, Names = null } : explained;
+        return advice == IndexAdvice.Leases ? explained with { Blames = Blame.None, Names = NameLeaseHolder() } : explained;
     }
 
     private static string CauseOf(MemberHeap smallest, IndexAdvice advice) =>

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Retention;
@@ -37,7 +38,10 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Directory.CreateTempSubdirectory("webetcd-index-").FullName,
         [],
         services => services.AddSingleton(p => new IndexMemory(
-            p.GetRequiredService<EtcdStateMachine>(), () => HeapsWith(_otherHeapBytes), NullLogger<IndexMemory>.Instance)));
+            p.GetRequiredService<EtcdStateMachine>(), () => HeapsWith(_otherHeapBytes), NullLogger<IndexMemory>.Instance)
+        {
+            NameLeaseHolder = () => p.GetRequiredService<LeaseHolders>().Names,
+        }));
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
@@ -134,6 +138,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     [Fact]
     public async Task The_findings_about_leases_name_no_keys_and_no_folder()
     {
+        WriteHistory history = _node.Get<WriteHistory>();
         await PutKeysAsync(0);
         await Task.WhenAll(Enumerable.Range(0, 140).Select(_ => GrantAsync()));
         Assert.Equal(IndexAdvice.Leases.Remedy, Findings.FindProblems().Single(IsMemoryWarning).NextStep);
@@ -144,6 +149,9 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.Contains("revoke them or let them expire", explained.NextStep, StringComparison.Ordinal);
         Assert.DoesNotContain("compact", explained.NextStep, StringComparison.Ordinal);
         Assert.Null(explained.Names);
+
+        history.Rotate();
+        Assert.Contains("of the leases were granted to", Findings.Explain(alarm).Names, StringComparison.Ordinal);
     }
 
     [Theory]
