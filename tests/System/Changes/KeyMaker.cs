@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using System.Text.Json.Nodes;
 using Google.Protobuf;
 using WebEtcd.Bench.Circuits;
 using WebEtcd.Shared.Protos;
@@ -53,7 +54,8 @@ internal sealed class KeyMaker(ServerCluster cluster, string user, string token)
         await RepeatAsync(async member =>
         {
             var home = new Uri(member.Ports.ClientUrl);
-            cookies.Add(home, new Cookie("webetcd-session", token));
+            JsonNode view = JsonNode.Parse(await _http.GetStringAsync(new Uri(home, "/api/v1/cluster")))!;
+            cookies.Add(home, new Cookie($"webetcd-session-{view["clusterId"]}", token));
             using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, CookieContainer = cookies }) { BaseAddress = home, Timeout = Timeout };
             await OpenPage.PressAsync(http, cookies, route, "Copy", "Repeat dry run");
             return await CountAsync(member, $"{user}/{folder}/") == keys;

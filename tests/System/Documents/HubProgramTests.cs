@@ -10,7 +10,7 @@ namespace WebEtcd.SystemTests.Documents;
 /// <summary>Runs the program of docs/monitoring.md that reads the hub.</summary>
 public sealed partial class HubProgramTests : ClusterTest
 {
-    private static readonly ForeignClient SignalR = new("@microsoft/signalr of npm", "", "node", ["-e", "require.resolve('@microsoft/signalr')"]);
+    internal static readonly ForeignClient SignalR = new("@microsoft/signalr of npm", "", "node", ["-e", "require.resolve('@microsoft/signalr')"]);
 
     [Fact]
     public async Task The_program_prints_the_leader_and_the_figures_of_the_WAL()

@@ -43,7 +43,7 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
     private static async Task SignOutAsync(Window window)
     {
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
-        await window.Page.ReachAsync("/ui/login");
+        await window.Page.ReachAsync("the login", address => address.AbsolutePath == "/ui/login");
         await window.Page.GotoAsync("/ui/changes");
         await Expect(window.Page.Locator("input[name=password]")).ToBeVisibleAsync();
     }

@@ -72,7 +72,8 @@ public sealed class ProxyJourneyTests(ChromiumFixture chromium)
         await page.Locator("input[name=password]").FillAsync(Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
         await Expect(page).ToHaveURLAsync(new Uri(address, "ui/keys?key=k").AbsoluteUri);
-        BrowserContextCookiesResult cookie = (await page.Context.CookiesAsync()).Single(cookie => cookie.Name == "webetcd-session");
+        BrowserContextCookiesResult cookie = (await page.Context.CookiesAsync())
+            .Single(cookie => cookie.Name.StartsWith("webetcd-session-", StringComparison.Ordinal));
         Assert.True(cookie is { Secure: true, HttpOnly: true, SameSite: SameSiteAttribute.Strict });
         Assert.Equal(address.AbsolutePath.Length > 1 ? address.AbsolutePath.TrimEnd('/') : "/", cookie.Path);
         return Uri.UnescapeDataString(cookie.Value);

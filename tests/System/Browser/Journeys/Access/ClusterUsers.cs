@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Harness;
 
@@ -40,6 +41,17 @@ internal static class ClusterUsers
             using HttpResponseMessage answer = await http.PostAsJsonAsync("/v3/auth/" + path, request, TestContext.Current.CancellationToken);
             Assert.True(answer.IsSuccessStatusCode, $"{path}: {await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)}");
         }
+    }
+
+    public static HttpClient ClientOf(ClusterMember member, string token) =>
+        new() { BaseAddress = new Uri(member.Ports.ClientUrl), DefaultRequestHeaders = { { "Authorization", $"Bearer {token}" } } };
+
+    /// <summary>Returns the token of a new login, without a browser.</summary>
+    public static async Task<string> LogInAsync(ClusterMember member, string name = "root")
+    {
+        using HttpClient http = new() { BaseAddress = new Uri(member.Ports.ClientUrl) };
+        using HttpResponseMessage answer = await http.PostAsJsonAsync("/v3/auth/authenticate", new { name, password = Password });
+        return (string)JsonNode.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStringAsync())!["token"]!;
     }
 
     /// <summary>Fills in the login that the page shows.</summary>
