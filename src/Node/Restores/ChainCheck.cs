@@ -80,7 +80,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     private ChainReport Report(PlaceListing place, ChainVerdict verdict, LatestChoice latest)
     {
         IReadOnlyList<BackupChain> chains = verdict.Chains;
-        string? obstacle = FindObstacle(latest);
+        string? obstacle = FindObstacle(verdict, latest);
         List<string> lines = [$"--at latest: {obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files are intact"}"];
         if (latest.Outcome == LatestOutcome.Unclear)
         {
@@ -114,11 +114,11 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     }
 
     /// <summary>Why <c>--at latest</c> fails or may fail; null if it works.</summary>
-    private string? FindObstacle(LatestChoice latest) => latest.Outcome switch
+    private string? FindObstacle(ChainVerdict verdict, LatestChoice latest) => latest.Outcome switch
     {
         LatestOutcome.Unclear => "needs --chain, since several clusters have saved changes here",
         LatestOutcome.Incomplete => "fails, since a file is missing",
-        LatestOutcome.Forked => $"fails, since {ChainLink.ExplainFork(latest.Chain.FindFileBeyondEnd()!, latest.Chain.EndFile, store)}",
+        LatestOutcome.Forked => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",
         _ when FilesOfEnd(latest.Chain).Any(file => _files.ProblemOf(file) is not null) => "fails, since a file cannot be used",
         _ when !FilesOfEnd(latest.Chain).All(_files.IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
         _ => null,

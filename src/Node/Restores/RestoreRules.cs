@@ -84,7 +84,7 @@ internal class RestoreRules
             _ when founders is not null && place.ClusterOf(newest)?.Awaits(founders) == true => LatestOutcome.RestoreUnderWay,
             _ when !IsCompleteToItsEnd(newest, newest.Periods) => LatestOutcome.Incomplete,
             _ when verdict.Rivals.Count > 0 => LatestOutcome.Unclear,
-            _ when newest.FindFileBeyondEnd() is not null => LatestOutcome.Forked,
+            _ when verdict.Fork is not null => LatestOutcome.Forked,
             [_] => LatestOutcome.OnlyChain,
             _ => LatestOutcome.Successor,
         };

@@ -137,7 +137,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 throw new IOException(
                     $"Cannot restore the latest state. Give an earlier time or revision with --at{orChain}. The place covers:\n{list}{choices}");
             case LatestOutcome.Forked:
-                throw new IOException($"Cannot tell which state is the latest. {ChainLink.ExplainFork(chain.FindFileBeyondEnd()!, chain.EndFile, _store)}");
+                throw new IOException($"Cannot tell which state is the latest. {ChoiceText.Explain(verdict.Fork!, _store)}");
             case LatestOutcome.Successor:
                 remark($"Chain {chain.Name} is used, since it succeeds the others that can be restored; --chain chooses another:\n{list}");
                 break;

@@ -64,9 +64,6 @@ internal sealed class BackupChain
         return Files.Where(file => !continued.Contains(file.To));
     }
 
-    /// <summary>The file with the highest revision, if the end lacks it. In one timeline, no revision is lower than one at an earlier index.</summary>
-    public ChainFile? FindFileBeyondEnd() => Files.MaxBy(file => file.To.Revision) is { } file && file.To.Revision > End.Revision ? file : null;
-
     public bool HasPieceOf(ulong writer, ulong afterIndex) => Array.Exists(_pieces, piece => piece.Writer == writer && piece.To.Index > afterIndex);
 
     /// <summary>The last hole between pieces; null if they are complete. A listing during a pruning has holes before the oldest base.</summary>

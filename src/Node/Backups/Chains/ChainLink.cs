@@ -32,13 +32,6 @@ internal sealed record ChainLink(ChainFile Earlier, long EarlierMarkMs, ChainFil
             ? single.LastTimeMs - single.Origins[0].ClockOffsetMs
             : 0;
 
-    /// <summary>Says why the end of a chain may not be what the user wants, and how to get either timeline.</summary>
-    public static string ExplainFork(ChainFile beyond, ChainFile end, ChainStore store) =>
-        $"{store.AddressOf(beyond)} has revision {beyond.To.Revision}, but the chain ends with revision {end.To.Revision} in {store.AddressOf(end)}: "
-        + "they are of different timelines, as when a clone of a data directory has run with this place. "
-        + $"That end is --at {end.To.Revision}@{end.To.Index}, and may be that of the clone. "
-        + "To restore the other timeline, move the file of that end away, and repeat this command.";
-
     /// <summary>Says why the piece cannot be used, and names the last good moment.</summary>
     public string Explain(ChainStore store) =>
         $"{store.AddressOf(Piece)} does not continue {store.AddressOf(Earlier)}: they are of different timelines, "

@@ -1,0 +1,103 @@
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Backups.Owners;
+
+/// <summary>Words the results of <see cref="ChoiceRules"/> for <c>doctor</c>.</summary>
+/// <param name="commandFlags">The flags that a restore needs to read the location, each after a blank.</param>
+internal sealed class ChoiceText(ChainStore store, string commandFlags)
+{
+    private IBackupPlace Place => store.Place;
+
+    public static string ExplainKeyMismatch(bool isEncrypted) => isEncrypted
+        ? "it is encrypted, and no --backup-key-file is given."
+        : "it is not encrypted, although a --backup-key-file is given.";
+
+    /// <summary>Says why the end of a chain may not be what the user wants, and how to get either timeline.</summary>
+    public static string Explain(ChainFork fork, ChainStore store) =>
+        $"{store.AddressOf(fork.Beyond)} has revision {fork.Beyond.To.Revision}, "
+        + $"but the chain ends with revision {fork.End.To.Revision} in {store.AddressOf(fork.End)}: "
+        + "they are of different timelines, as when a clone of a data directory has run with this place. "
+        + $"That end is --at {fork.End.To.Revision}@{fork.End.To.Index}, and may be that of the clone. "
+        + "To restore the other timeline, move the file of that end away, and repeat this command.";
+
+    public DataCopy CopyOf(ChainStanding standing, ChainOffer offer)
+    {
+        string at = standing.LacksItsEnd || standing.Fork is not null ? $"{offer.End.Revision}@{offer.End.Index}" : "latest";
+        return new DataCopy(CopyKind.Backup, NameOf(standing.Chain), offer.Summary, offer.End.Index)
+        {
+            RestoreArguments = CommandText.Of(Place.Address, "--chain", standing.Chain.Name, "--at", at) + commandFlags,
+            IsUnchecked = offer.IsUnchecked,
+        };
+    }
+
+    public DataCopy CopyOf(BackupStanding backup)
+    {
+        ClusterNote note = backup.Note;
+        var summary = new CopySummary(note.Revision, note.RevisionTimeMs, note.KeyCount, Term: 0, note.Index);
+        return new DataCopy(CopyKind.Backup, AddressOf(backup), summary, note.Index)
+        {
+            RestoreArguments = CommandText.Of(AddressOf(backup)) + commandFlags,
+            IsUnchecked = backup.IsUnchecked,
+        };
+    }
+
+    /// <summary>Returns null if all writes of the chain can be restored, or if it is replaced.</summary>
+    public BackupFault? FaultOf(ChainStanding standing)
+    {
+        BackupChain chain = standing.Chain;
+        if (!standing.LacksItsEnd)
+        {
+            return standing.Fork is { } fork ? new BackupFault(NameOf(chain), fork.Beyond.To.Revision, Explain(fork, store)) : null;
+        }
+
+        string reason = standing switch
+        {
+            { IsKeyMismatch: true } => ExplainKeyMismatch(chain.Last.IsEncrypted),
+            { FileProblem: { } problem } => problem,
+            { End: null } => "it has no full backup.",
+            _ => "a piece is missing.",
+        };
+        string extent = standing.End is { } end ? $"can be restored only up to revision {end.Revision}" : "cannot be restored";
+        string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}, but {extent}: {reason}";
+        return new BackupFault(NameOf(chain), chain.End.Revision, text) { IsKeyMismatch = standing.IsKeyMismatch };
+    }
+
+    public BackupFault FaultOf(BackupStanding backup)
+    {
+        // A wrong key fails for each file, so the older ones share one text.
+        string text = backup.IsNewest
+            ? $"The full backup {AddressOf(backup)} has revision {backup.Note.Revision}, but cannot be restored: {backup.Problem}"
+            : $"Further full backups in {Place.Address} cannot be restored either.";
+        return new BackupFault(AddressOf(backup), backup.Note.Revision, text) { IsKeyMismatch = backup.IsKeyMismatch };
+    }
+
+    public BackupFault NothingCompared(bool hasBackups) => BackupFault.OfPlace(
+        hasBackups ? $"No backup in {Place.Address} was compared." : $"There is no backup in {Place.Address}.");
+
+    public string ExplainUnnoted(string backup) =>
+        $"{Place.AddressOf(backup)} has no note of its cluster. 'webetcd snapshot status' shows its revision.";
+
+    public IEnumerable<string> ExplainReplaced(IEnumerable<ChainStanding> chains, IEnumerable<BackupStanding> backups)
+    {
+        foreach (ChainStanding old in chains.Where(chain => chain.IsReplaced))
+        {
+            string reason = old.Successor is { } restore ? Explain(restore) : $"chain {old.Container!.Name} goes on from it";
+            yield return $"The {NameOf(old.Chain)} ends with revision {old.Chain.End.Revision}, and counts as replaced: {reason}.";
+        }
+
+        foreach (BackupStanding old in backups.Where(backup => backup.Successor is not null))
+        {
+            yield return $"The full backup {AddressOf(old)} counts as replaced: {Explain(old.Successor!)}.";
+        }
+    }
+
+    private static string Explain(Succession succession) =>
+        $"cluster {succession.Record.ClusterId:x} was restored from its revision {succession.Record.SourceRevision}. "
+        + "If that was only a test, do not go on with that cluster, and choose with 'webetcd snapshot list'";
+
+    private string NameOf(BackupChain chain) => $"chain {chain.Name} in {Place.Address}";
+
+    private string AddressOf(BackupStanding backup) => Place.AddressOf(backup.Note.Backup!);
+}
