@@ -6,7 +6,6 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Backups;
-using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
 
@@ -16,9 +15,6 @@ namespace WebEtcd.Node.Backups.Jobs;
 internal sealed partial class PlaceSurveyor(
     BackupSettings settings, IBackupPlace place, IBackupMember member, EtcdStateMachine machine, BackupKeyFile keyFile, TimeProvider time, ILogger logger)
 {
-    /// <summary>A bucket with very many pieces takes long to list.</summary>
-    private static readonly TimeSpan MaxListingTime = TimeSpan.FromMinutes(3);
-
     private readonly OpenWaits _listings = new(time);
     private readonly ChainStore _chains = new(place);
     private readonly HistoryTail _history = new(machine.Kv);
@@ -29,7 +25,7 @@ internal sealed partial class PlaceSurveyor(
     private volatile Ownership? _last;
 
     /// <summary>Those of the last listing. The dictionary is replaced, and never changed.</summary>
-    private volatile Dictionary<ChainFile, LooseEnd> _looseEnds = [];
+    private volatile Dictionary<ChainFile, ReadEnd> _looseEnds = [];
 
     /// <summary>What was ahead although this member was up to date; null until it has been up to date once.</summary>
     private volatile IReadOnlyList<string>? _confirmedAhead;
@@ -86,7 +82,7 @@ internal sealed partial class PlaceSurveyor(
     {
         string[] savedBefore = [.. _savedNow.Keys];
         PlaceContent content = await ListAsync(cancellation);
-        (LooseEnd[] looseEnds, HashSet<ChainFile> unread) = await ReadLooseEndsAsync(content, cancellation);
+        (ReadEnd[] looseEnds, HashSet<ChainFile> unread) = await ReadLooseEndsAsync(content, cancellation);
         content = content with { UnreadEnds = unread };
         Ownership ownership = Judge(content, looseEnds);
         if (_confirmedAhead is { } confirmed ? ownership.AheadNames.Except(confirmed).Any() : ownership.IsAnythingAhead)
@@ -112,7 +108,8 @@ internal sealed partial class PlaceSurveyor(
     public Task<CopyListing> ReadCopiesAsync(IReadOnlyList<long> revisions, CancellationToken checkDeadline, CancellationToken cancellation) =>
         SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, checkDeadline, cancellation);
 
-    public IEnumerable<Finding> FindProblems() => [.. FindHangingListing(), .. LastBackup.FindProblems(), .. FindProblemsOfFiles()];
+    public IEnumerable<Finding> FindProblems() =>
+        [.. PlaceFindings.OfListing(place, _listings.Longest.Time), .. LastBackup.FindProblems(), .. FindProblemsOfFiles()];
 
     private async Task CatchUpAsync(bool hasTimeout, CancellationToken cancellation)
     {
@@ -123,20 +120,6 @@ internal sealed partial class PlaceSurveyor(
         catch (EtcdException error) when (error.Error == EtcdErrors.Timeout)
         {
             throw new MemberBehindException(place.Address);
-        }
-    }
-
-    private IEnumerable<Finding> FindHangingListing()
-    {
-        TimeSpan wait = _listings.Longest.Time;
-        if (wait >= MaxListingTime)
-        {
-            yield return new Finding(
-                FindingLevel.Warning,
-                FindingCodes.BackupFailed,
-                "The place of the backups does not answer",
-                $"This member has waited for {Units.AgeInSentence(wait)} to see the files in {place.Address}.",
-                $"Check the disk or the network of {place.Address}. The backups go on when it answers.");
         }
     }
 
@@ -155,37 +138,16 @@ internal sealed partial class PlaceSurveyor(
         return PlaceFindings.Of(view, settings.KeepCount, settings.CommandFlags, time.GetUtcNow());
     }
 
-    /// <summary>
-    /// A clone may have added files to a chain that this cluster has since written further. The mark of such a file stands for the whole chain,
-    /// which is then neither continued nor pruned.
-    /// </summary>
-    private Ownership Judge(PlaceContent content, LooseEnd[] looseEnds)
+    private Ownership Judge(PlaceContent content, ReadEnd[] looseEnds)
     {
         var own = new OwnCluster(DirectoriesOf(member, machine), machine.AppliedIndex, machine.Kv.CurrentRevision, _history.TimeMsOf)
         {
             UnannouncedIds = [.. machine.Membership.OthersThan(member.Identity.MemberId).Where(id => machine.Membership.Find(id)?.DirectoryId == 0)],
             SavedBackups = _savedEarlier.Value.Concat(_savedNow.Keys).Where(content.Backups.ContainsKey).ToHashSet(),
         };
-        Dictionary<ulong, HistoryMark> marks = new(content.ChainMarks);
-        foreach (LooseEnd end in looseEnds)
-        {
-            if (end.Mark is { } mark)
-            {
-                end.HasOtherTime = end.HasOtherTime || ChainLink.Differ(mark.RevisionTimeMs, own.TimeMsOf(mark.Revision));
-                if (end.HasOtherTime || (mark.Index <= own.Index ? mark.Revision > own.Revision : SeemsOwn(end.File.Chain)))
-                {
-                    marks[end.File.Chain] = mark;
-                }
-            }
-        }
-
-        return new Ownership(content with { ChainMarks = marks }, Last is { } last ? own with { Memory = last.Memory } : own);
-
-        // A base that is ahead would be the end of the chain for a restore. It must not hide a mark that shows lost writes.
-        bool SeemsOwn(ulong chain) => marks.TryGetValue(chain, out HistoryMark? known)
-            && !looseEnds.Any(end => end.File.Chain == chain && end.HasOtherTime)
-            && known.Revision <= own.Revision
-            && !ChainLink.Differ(known.RevisionTimeMs, own.TimeMsOf(known.Revision));
+        LooseEnd[] ends = [.. looseEnds.Select(end => end.CompareWith(own)).OfType<LooseEnd>()];
+        content = content with { ChainMarks = LooseEndRules.ChooseMarks(content.ChainMarks, ends, own) };
+        return new Ownership(content, Last is { } last ? own with { Memory = last.Memory } : own);
     }
 
     private async Task<PlaceContent> ListAsync(CancellationToken cancellation)
@@ -246,11 +208,11 @@ internal sealed partial class PlaceSurveyor(
     }
 
     /// <summary>Reads each header once, and none whose revision has no time here any more.</summary>
-    private async Task<(LooseEnd[] Read, HashSet<ChainFile> Unread)> ReadLooseEndsAsync(PlaceContent content, CancellationToken cancellation)
+    private async Task<(ReadEnd[] Read, HashSet<ChainFile> Unread)> ReadLooseEndsAsync(PlaceContent content, CancellationToken cancellation)
     {
         using OpenWait wait = _listings.Begin();
         BackupKey? key = keyFile.Read();
-        List<LooseEnd> ends = [];
+        List<ReadEnd> ends = [];
         HashSet<ChainFile> unread = [];
         foreach (ChainFile file in content.Chains.SelectMany(chain => chain.FindLooseEnds().Where(file => file != chain.Last)))
         {
@@ -263,7 +225,7 @@ internal sealed partial class PlaceSurveyor(
                 }
                 else if (file.To.Revision > machine.Kv.CurrentRevision || _history.TimeMsOf(file.To.Revision) != 0)
                 {
-                    ends.Add(new LooseEnd(file, stored, await ReadMarkAsync(file, key, cancellation)));
+                    ends.Add(new ReadEnd(file, stored, await ReadMarkAsync(file, key, cancellation)));
                 }
             }
             catch (Exception error) when (error is FileNotFoundException || PlaceErrors.IsRefusal(error))
@@ -309,10 +271,20 @@ internal sealed partial class PlaceSurveyor(
 
     private sealed record ReadMark(StoredFile File, BackupKey? Key, HistoryMark? Mark);
 
-    private sealed record LooseEnd(ChainFile File, StoredFile Stored, HistoryMark? Mark)
+    private sealed record ReadEnd(ChainFile File, StoredFile Stored, HistoryMark? Mark)
     {
         /// <summary>It is remembered, because a compaction deletes the time that proves it.</summary>
-        public bool HasOtherTime { get; set; }
+        private volatile bool _hasOtherTime;
+
+        public LooseEnd? CompareWith(OwnCluster own)
+        {
+            if (Mark is not null && LooseEndRules.HasOtherTime(Mark, own))
+            {
+                _hasOtherTime = true;
+            }
+
+            return Mark is null ? null : new LooseEnd(File.Chain, Mark, _hasOtherTime);
+        }
     }
 
     private sealed record FirstListing(HashSet<string> Names, DateTimeOffset At);

@@ -195,8 +195,8 @@ internal sealed class Ownership
     };
 
     /// <summary>
-    /// An own last file does not clear a chain that was disowned with that file in the past: a clone has written an earlier one. An idle clone
-    /// disowns the chain too, but only while the chain is ahead of it.
+    /// A chain stays foreign if this cluster has disowned it after reaching the chain's end: the last file may be its own, but a clone
+    /// has written an earlier one. A note from before that end does not count, because an idle clone disowns each chain that is ahead of it.
     /// </summary>
     private Owner Judge(BackupChain chain, HistoryMark mark) =>
         OwnNotes.Select(stored => stored.Note).Any(note => note.Index >= mark.Index && note.Revision >= mark.Revision && note.Disowned.Contains(chain.Name))

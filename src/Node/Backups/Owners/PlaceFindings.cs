@@ -33,6 +33,23 @@ internal static class PlaceFindings
     /// <summary>After this time without a write, another cluster counts as stopped.</summary>
     private static readonly TimeSpan LiveTime = TimeSpan.FromDays(1);
 
+    /// <summary>A bucket with very many pieces takes long to list.</summary>
+    private static readonly TimeSpan MaxListingTime = TimeSpan.FromMinutes(3);
+
+    /// <param name="wait">How long the oldest open listing has lasted.</param>
+    public static IEnumerable<Finding> OfListing(IBackupPlace place, TimeSpan wait)
+    {
+        if (wait >= MaxListingTime)
+        {
+            yield return new Finding(
+                FindingLevel.Warning,
+                FindingCodes.BackupFailed,
+                "The place of the backups does not answer",
+                $"This member has waited for {Units.AgeInSentence(wait)} to see the files in {place.Address}.",
+                $"Check the disk or the network of {place.Address}. The backups go on when it answers.");
+        }
+    }
+
     /// <param name="commandFlags">The flags that a restore needs to read the place, each after a blank.</param>
     public static IEnumerable<Finding> Of(PlaceView view, int keepCount, string commandFlags, DateTimeOffset now)
     {
