@@ -107,7 +107,7 @@ internal static class ChangeLine
     public static string Of(JsonElement change, TimeZoneInfo zone)
     {
         string time = change.TryGetProperty("time", out JsonElement changedAt)
-            ? TimeZoneInfo.ConvertTime(changedAt.GetDateTimeOffset(), zone).ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)
+            ? TimeText.FormatLocal(changedAt.GetDateTimeOffset(), zone, "yyyy-MM-dd HH:mm:ss")
             : "(time unknown)     ";
         string user = TextOf(change, "user");
         var line = new StringBuilder(string.Create(
@@ -215,9 +215,9 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
     /// <summary>A flag whose value is passed on as the parameter of the REST API with the same name.</summary>
     private static Flag<ChangesOptions> FilterFlag(string name, string help) => new(name, "", help, (o, v) => o.Query[name] = v);
 
-    private string ParseTime(string text) => TimeText.TryParse(text, _now, out DateTimeOffset time, _zone is null ? null : _zone.GetUtcOffset)
+    private string ParseTime(string text) => TimeText.TryParse(text, _now, out DateTimeOffset time, _zone)
         ? time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)
-        : throw new FlagFormatException($"must be a time: {TimeText.Forms}");
+        : throw new FlagFormatException($"must be a time: {TimeText.ExplainAmbiguity(text, _now, _zone) ?? TimeText.Forms}");
 }
 
 /// <summary>Reads changes from a member over its REST API.</summary>

@@ -141,7 +141,7 @@ public sealed record ChangesAddress(string Prefix = "")
             return time;
         }
 
-        problem = $"“{text}” is not a valid time: {TimeText.Forms}.";
+        problem = $"“{text}” is not a valid time: {TimeText.Advise(text, now)}.";
         return null;
     }
 

@@ -63,7 +63,14 @@ public sealed class LocalTime
     public string ToAddress(string typed, DateTimeOffset now)
     {
         string text = typed.Trim();
-        if (TimeText.IsAge(text) || !TimeText.TryParse(text, At(now), out DateTimeOffset time, local => _zone.GetUtcOffset(local)))
+        DateTimeOffset[] moments = TimeText.FindMoments(text, At(now), _zone);
+        if (moments is [var first, _] && TimeText.TryParse(text, now, out _))
+        {
+            // Without its zone, a time that occurs twice would be read as UTC. With it, the page names both moments.
+            return $"{Format(first, FormatFor(first.DateTime, "yyyy-MM-dd HH:mm"))} {_zone.Id}";
+        }
+
+        if (TimeText.IsAge(text) || moments is not [var time])
         {
             return text;
         }
@@ -81,7 +88,7 @@ public sealed class LocalTime
 
         DateTimeOffset local = At(time);
         bool isToday = time <= now && local.Date == At(now).Date;
-        return local.ToString(FormatFor(local.DateTime, isToday ? "HH:mm" : "yyyy-MM-dd HH:mm"), CultureInfo.InvariantCulture);
+        return TimeText.FormatLocal(time, _zone, FormatFor(local.DateTime, isToday ? "HH:mm" : "yyyy-MM-dd HH:mm"));
     }
 
     // Leaves out seconds that are zero.

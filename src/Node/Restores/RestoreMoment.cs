@@ -54,7 +54,7 @@ internal sealed record RestoreMoment(long? Revision = null, long? TimeMs = null)
             return revision > 0 ? new RestoreMoment(revision) { Index = index } : null;
         }
 
-        return TimeText.TryParse(text, TimeZoneInfo.ConvertTime(now, localZone), out DateTimeOffset time, localZone.GetUtcOffset)
+        return TimeText.TryParse(text, TimeZoneInfo.ConvertTime(now, localZone), out DateTimeOffset time, localZone)
             ? new RestoreMoment(TimeMs: time.ToUnixTimeMilliseconds())
             : null;
     }

@@ -1,6 +1,7 @@
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Options;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Restores;
 
@@ -119,8 +120,17 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     private static Flag<SnapshotOptions> ServerFlag(string name, string defaultValue, string help) =>
         new(name, defaultValue, help, (o, v) => o._nodeArguments.Add($"--{name}={v}")) { Repeats = Repeats.AsInEtcd };
 
-    internal static RestoreMoment ParseMoment(string text) =>
-        RestoreMoment.Parse(text, TimeProvider.System.GetUtcNow(), TimeZoneInfo.Local) ?? throw new FlagFormatException($"must be {RestoreMoment.Forms}");
+    internal static RestoreMoment ParseMoment(string text)
+    {
+        DateTimeOffset now = TimeProvider.System.GetLocalNow();
+        if (TimeText.ExplainAmbiguity(text, now, TimeZoneInfo.Local) is { } choices)
+        {
+            throw new FlagFormatException($"must be one moment: {choices}");
+        }
+
+        return RestoreMoment.Parse(text, now, TimeZoneInfo.Local)
+            ?? throw new FlagFormatException($"must be {RestoreMoment.Forms}");
+    }
 
     private static CheckScope ParseScope(string text) => FlagText.ParseChoice(text, ["latest", "all"]) == "all" ? CheckScope.All : CheckScope.Latest;
 

@@ -27,28 +27,58 @@ public static partial class TimeText
     /// <summary>Whether a text says how long ago something was, such as <c>1h30m</c>.</summary>
     public static bool IsAge(string text) => TryParseAgo(text.Trim(), DateTimeOffset.MaxValue, out _);
 
+    /// <summary>Returns false unless the text means exactly one moment.</summary>
+    /// <inheritdoc cref="FindMoments"/>
+    public static bool TryParse(
+        string text, DateTimeOffset now, out DateTimeOffset time, TimeZoneInfo? zone = null, bool isFuture = false)
+    {
+        DateTimeOffset[] moments = FindMoments(text, now, zone, isFuture);
+        time = moments is [var only] ? only : default;
+        return moments.Length == 1;
+    }
+
+    /// <summary>Says what to enter in place of a text that <see cref="TryParse"/> has refused.</summary>
+    public static string Advise(string text, DateTimeOffset now) => ExplainAmbiguity(text, now, zone: null) ?? Forms;
+
+    /// <summary>Names both moments of a local time that occurs twice; null for any other text.</summary>
+    public static string? ExplainAmbiguity(string text, DateTimeOffset now, TimeZoneInfo? zone)
+    {
+        return FindMoments(text, now, zone) is [var first, var second]
+            ? $"that local time occurs twice, so enter {TextOf(first)} or {TextOf(second)}"
+            : null;
+
+        static string TextOf(DateTimeOffset time) =>
+            time.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFzzz", CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Formats a local time so that it can be read again: in a repeated hour, it gets its offset.</summary>
+    public static string FormatLocal(DateTimeOffset time, TimeZoneInfo zone, string format) => TimeZoneInfo
+        .ConvertTime(time, zone)
+        .ToString(zone.IsAmbiguousTime(time) ? format + "zzz" : format, CultureInfo.InvariantCulture);
+
+    /// <summary>The moments that a text can mean: none if it is no time, and two when summer time ends.</summary>
     /// <param name="now">The current time, in the time zone that applies to input without a time zone.</param>
-    /// <param name="offsetAt">The offset from UTC at a local time, which summer time changes; null for the offset of <paramref name="now"/>.</param>
-    public static bool TryParse(string text, DateTimeOffset now, out DateTimeOffset time, Func<DateTime, TimeSpan>? offsetAt = null)
+    /// <param name="zone">That time zone; null for the offset of <paramref name="now"/>.</param>
+    /// <param name="isFuture">Whether a date without a year stays in this year, although it is still to come.</param>
+    public static DateTimeOffset[] FindMoments(
+        string text, DateTimeOffset now, TimeZoneInfo? zone = null, bool isFuture = false)
     {
         text = text.Trim();
-        if (TryParseAgo(text, now, out time))
+        if (TryParseAgo(text, now, out DateTimeOffset time))
         {
-            return true;
+            return [time];
         }
 
         try
         {
             // Pages show a local time with the exact one in parentheses.
             text = text.EndsWith(" UTC)", StringComparison.Ordinal) ? text[(text.LastIndexOf('(') + 1)..^1] : text;
-            DateTimeOffset? found = ParseUtc(text) ?? ParseDateAndTime(text, now, offsetAt ?? (_ => now.Offset));
-            time = found.GetValueOrDefault();
-            return found is not null;
+            return ParseUtc(text) is { } utc ? [utc] : ParseDateAndTime(text, now, zone, isFuture);
         }
         catch (ArgumentException)
         {
             // The date or the offset is out of range.
-            return false;
+            return [];
         }
     }
 
@@ -63,39 +93,48 @@ public static partial class TimeText
         return DateTimeOffset.TryParseExact(text, UtcFormats, CultureInfo.InvariantCulture, Styles, out DateTimeOffset time) ? time : null;
     }
 
-    private static DateTimeOffset? ParseDateAndTime(string text, DateTimeOffset now, Func<DateTime, TimeSpan> offsetAt)
+    private static DateTimeOffset[] ParseDateAndTime(string text, DateTimeOffset now, TimeZoneInfo? zone, bool isFuture)
     {
         Match match = DateAndTime().Match(text);
         string date = match.Groups["date"].Value;
         string clock = match.Groups["clock"].Success ? match.Groups["clock"].Value.Replace(',', '.') : "0:00";
         if (match.Length == 0 || !TimeOnly.TryParseExact(clock, TimesOfDay, CultureInfo.InvariantCulture, DateTimeStyles.None, out TimeOnly timeOfDay))
         {
-            return null;
+            return [];
         }
 
         if (match.Groups["zone"].Value is { Length: > 0 } zoneName)
         {
-            if (FindZone(zoneName) is not { } zone)
+            zone = FindZone(zoneName);
+            if (zone is null)
             {
-                return null;
+                return [];
             }
 
             now = TimeZoneInfo.ConvertTime(now, zone);
-            offsetAt = zone.GetUtcOffset;
         }
 
+        var today = DateOnly.FromDateTime(now.DateTime);
         if (date.Length > 0)
         {
-            // Pages leave out the current year.
-            DateOnly? day = ParseDate(date) ?? ParseDate(FormattableString.Invariant($"{date} {now.Year}"));
-            return day is null ? null : At(day.Value);
+            // Pages leave out the current year. A day that is still to come means last year.
+            int year = isFuture || InYear(now.Year) <= today ? now.Year : now.Year - 1;
+            return (ParseDate(date) ?? InYear(year)) is { } day ? At(day) : [];
         }
 
         // A time of day that is still in the future means yesterday.
-        var today = DateOnly.FromDateTime(now.DateTime);
-        return At(today) > now ? At(today.AddDays(-1)) : At(today);
+        return Array.FindAll(At(today), time => time <= now) is [_, ..] past ? past : At(today.AddDays(-1));
 
-        DateTimeOffset At(DateOnly localDay) => new(localDay.ToDateTime(timeOfDay), offsetAt(localDay.ToDateTime(timeOfDay)));
+        DateOnly? InYear(int number) => ParseDate(FormattableString.Invariant($"{date} {number}"));
+
+        DateTimeOffset[] At(DateOnly localDay)
+        {
+            var local = localDay.ToDateTime(timeOfDay);
+            TimeSpan[] offsets = zone?.IsAmbiguousTime(local) == true
+                ? zone.GetAmbiguousTimeOffsets(local)
+                : [zone?.GetUtcOffset(local) ?? now.Offset];
+            return [.. offsets.Select(offset => new DateTimeOffset(local, offset)).Order()];
+        }
     }
 
     private static DateOnly? ParseDate(string text) =>

@@ -41,6 +41,8 @@ public sealed class LocalTimeTests
     [InlineData("2026-12-20", "2026-12-19T23:00Z", "2026-12-20 00:00")]
     [InlineData("9:00:05", "2026-12-22T08:00:05Z", "09:00:05")]
     [InlineData("2026-12-22T10:00Z", "2026-12-22T10:00Z", "11:00")]
+    [InlineData("2026-10-25 02:30", "2026-10-25 02:30 Europe/Berlin", "2026-10-25 02:30 Europe/Berlin")]
+    [InlineData("2026-10-25 02:30+02:00", "2026-10-25T00:30Z", "2026-10-25 02:30+02:00")]
     [InlineData("1h", "1h", "1h")]
     [InlineData("40", "40", "40")]
     [InlineData(" soon ", "soon", "soon")]

@@ -32,6 +32,8 @@ public sealed class TimeTextTests
     [InlineData("2030-01-02 14:00:05.123", "2030-01-02T14:00:05.123+02:00")]
     [InlineData("2030-01-02T14:00:05.1234567Z", "2030-01-02T14:00:05.1234567Z")]
     [InlineData("2030-01-02 15:00:05 (2030-01-02 14:00:05.123 UTC)", "2030-01-02T14:00:05.123Z")]
+    [InlineData("31 Dec", "2029-12-31T00:00:00+02:00")]
+    [InlineData("31 Jan, 23:00", "2030-01-31T23:00:00+02:00")]
     [InlineData("2 Jan", "2030-01-02T00:00:00+02:00")]
     [InlineData("2 Jan, 14:05", "2030-01-02T14:05:00+02:00")]
     [InlineData("20 Oct 2029, 14:05", "2029-10-20T14:05:00+02:00")]
@@ -45,6 +47,31 @@ public sealed class TimeTextTests
     {
         Assert.True(TimeText.TryParse(text, Now, out DateTimeOffset time));
         Assert.Equal(DateTimeOffset.Parse(expected, System.Globalization.CultureInfo.InvariantCulture), time);
+    }
+
+    [Fact]
+    public void An_expiry_without_a_year_is_in_this_year()
+    {
+        Assert.True(TimeText.TryParse("31 Dec", Now, out DateTimeOffset time, isFuture: true));
+        Assert.Equal(2030, time.Year);
+    }
+
+    [Fact]
+    public void A_time_of_the_repeated_hour_is_refused_once_it_has_occurred_twice()
+    {
+        Assert.SkipUnless(TimeZoneInfo.TryFindSystemTimeZoneById("Europe/Berlin", out TimeZoneInfo? zone), "No time zone data.");
+        var first = new DateTimeOffset(2030, 10, 27, 2, 30, 0, TimeSpan.FromHours(2));
+        Assert.Equal(first, Assert.Single(TimeText.FindMoments("02:30", first.AddMinutes(10), zone)));
+
+        DateTimeOffset later = first.AddHours(5);
+        Assert.False(TimeText.TryParse("02:30", later, out _, zone));
+        Assert.True(TimeText.TryParse("03:30", later, out _, zone));
+        Assert.EndsWith(
+            "2030-10-27T02:30:00+02:00 or 2030-10-27T02:30:00+01:00",
+            TimeText.Advise("2030-10-27 02:30 Europe/Berlin", later),
+            StringComparison.Ordinal);
+        string printed = TimeText.FormatLocal(first, zone!, "yyyy-MM-dd HH:mm:ss");
+        Assert.Equal(first, Assert.Single(TimeText.FindMoments(printed, later, zone)));
     }
 
     [Theory]

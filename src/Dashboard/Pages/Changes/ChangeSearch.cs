@@ -96,7 +96,7 @@ internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
 
     /// <summary>A time takes the following words that belong to it, so that <c>since:2030-01-31 14:00</c> needs no quotes.</summary>
     private int EndOfTime(string text, Match first) => Word().Matches(text, first.Index).Take(MaxWordsOfTime).Select(EndOf)
-        .LastOrDefault(end => TimeText.TryParse(text[first.Index..end], now, out _), EndOf(first));
+        .LastOrDefault(end => TimeText.FindMoments(text[first.Index..end], now).Length > 0, EndOf(first));
 
     private static string? ProblemOf(TypedTerm typed, IReadOnlyList<TypedTerm> all)
     {

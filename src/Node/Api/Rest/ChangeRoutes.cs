@@ -159,7 +159,7 @@ internal static class ChangeParameters
     {
         null => null,
         { } text when TimeText.TryParse(text, now, out DateTimeOffset time) => time,
-        { } text => throw QueryParameters.Invalid(name, $"is '{text}', which is not a time: {TimeText.Forms}"),
+        { } text => throw QueryParameters.Invalid(name, $"is '{text}', which is not a time: {TimeText.Advise(text, now)}"),
     };
 
     private static T? ParseWord<T>(QueryParameters query, string name, Func<string?, T?> find, IEnumerable<string> words)

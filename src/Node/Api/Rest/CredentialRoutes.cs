@@ -107,7 +107,7 @@ internal sealed class CredentialRoutes(ICredentialService credentials, TimeProvi
 
     private static DateTimeOffset ExpiryOf(string text, DateTimeOffset now)
     {
-        if (!TimeText.TryParse(text, now, out DateTimeOffset given))
+        if (!TimeText.TryParse(text, now, out DateTimeOffset given, isFuture: true))
         {
             throw JsonFields.Invalid("'expires' is a duration (12h, 90d) or a date (2030-01-31, 2030-01-31T14:00:00Z); leave it out for no expiry");
         }
