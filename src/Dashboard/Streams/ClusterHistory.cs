@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using WebEtcd.Logic.Cluster;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Values;
 
@@ -17,9 +18,11 @@ internal sealed class ClusterHistory(IClusterObserver observer, TimeProvider tim
     private readonly Dictionary<ulong, Queue<MemberSample>> _samples = [];
     private readonly SampleMeter _meter = new();
     private ClusterTraffic? _traffic;
+    private volatile MonotonicMoment? _lastLed;
+    private DateTimeOffset _sampledAt;
 
     /// <summary>When this node last saw a leader with a quorum; null when it has seen none since its start.</summary>
-    public DateTimeOffset? LastLedAt { get; private set; }
+    public DateTimeOffset? LastLedAt => _lastLed?.WallTime;
 
     /// <summary>The traffic of the whole cluster. All pages share one computation for each sample.</summary>
     public ClusterTraffic Traffic
@@ -34,7 +37,7 @@ internal sealed class ClusterHistory(IClusterObserver observer, TimeProvider tim
     }
 
     /// <summary>Says how old the data of this node can be while there is no leader.</summary>
-    public string DescribeDataAge() => (time.GetUtcNow() - LastLedAt) switch
+    public string DescribeDataAge() => _lastLed?.Age switch
     {
         null => "from before it started",
         { TotalSeconds: < 1 } => "from a moment ago",
@@ -61,7 +64,7 @@ internal sealed class ClusterHistory(IClusterObserver observer, TimeProvider tim
             _traffic = null;
             if (ClusterSummary.Of(view).Health != ClusterHealth.Unavailable)
             {
-                LastLedAt = now;
+                _lastLed = new MonotonicMoment(time);
             }
 
             foreach (ulong removedMember in _samples.Keys.Except(members.Select(member => member.MemberId)).ToArray())
@@ -76,6 +79,12 @@ internal sealed class ClusterHistory(IClusterObserver observer, TimeProvider tim
                     _samples[memberId] = samples = new Queue<MemberSample>(SamplesKept);
                 }
 
+                if (now < _sampledAt)
+                {
+                    // The clock was set back. Charts need samples in the order of their times.
+                    _samples[memberId] = samples = new Queue<MemberSample>(samples.Where(earlier => earlier.At < now));
+                }
+
                 if (samples.Count == SamplesKept)
                 {
                     samples.Dequeue();
@@ -83,6 +92,8 @@ internal sealed class ClusterHistory(IClusterObserver observer, TimeProvider tim
 
                 samples.Enqueue(sample);
             }
+
+            _sampledAt = now;
         }
     }
 

@@ -27,6 +27,6 @@ internal sealed class PointerHold
             _changedAt = now;
         }
 
-        return IsPointed && now - _changedAt < CalmTime;
+        return IsPointed && (now - _changedAt).Duration() < CalmTime;
     }
 }

@@ -48,7 +48,7 @@ internal static class JoinProgress
             return false;
         }
 
-        ClusterEvent[] news = [.. view.RecentEvents.Where(item => item.OtherMemberId == member.MemberId && now - item.At < NewsTime)];
+        ClusterEvent[] news = [.. view.RecentEvents.Where(item => item.OtherMemberId == member.MemberId && (now - item.At).Duration() < NewsTime)];
         return news.Any(step => step.Kind == ClusterEventKind.JoinStep
             && step.MemberId != member.MemberId
             && news.Any(change => change.Kind == ClusterEventKind.MemberAdded && change.MemberId == step.MemberId));

@@ -285,7 +285,8 @@ public sealed record TopologyMessage(string Id, string From, string To, string K
     {
         var clockAhead = view.Members.ToDictionary(member => member.MemberId, member => member.ClockAhead);
         return view.RecentEvents
-            .Where(item => KindOf(item.Kind) is not null && now - (item.At - clockAhead.GetValueOrDefault(item.MemberId)) < MaxAge && clockAhead.ContainsKey(item.OtherMemberId))
+            .Where(item => KindOf(item.Kind) is not null && clockAhead.ContainsKey(item.OtherMemberId))
+                .Where(item => (now - item.At + clockAhead.GetValueOrDefault(item.MemberId)).Duration() < MaxAge)
             .Select(item => new TopologyMessage($"{item.MemberId:x}-{item.Epoch}-{item.Sequence}", Units.MemberId(item.MemberId), Units.MemberId(item.OtherMemberId), KindOf(item.Kind)!, item.IsPreVote));
     }
 

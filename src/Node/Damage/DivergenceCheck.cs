@@ -3,6 +3,7 @@ using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 
@@ -15,7 +16,7 @@ internal sealed record StoreHashes(HashKVResponse Own, IReadOnlyDictionary<ulong
 
 /// <summary>The result of a comparison, from the view of this member. The lists have the IDs of the other members.</summary>
 internal sealed record StoreComparison(
-    long Revision, DateTimeOffset At, IReadOnlyList<ulong> Same, IReadOnlyList<ulong> Differing, IReadOnlyList<ulong> Uncompared);
+    long Revision, MonotonicMoment At, IReadOnlyList<ulong> Same, IReadOnlyList<ulong> Differing, IReadOnlyList<ulong> Uncompared);
 
 /// <summary>
 /// Computes etcd's hash over all revisions that are not compacted, on all members, so that their stores can be compared. A store that cannot be compared
@@ -54,7 +55,8 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
                 StoreHashes hashes = await HashStoresAsync(revision, reader.HashKeptAsync(revision, cancellation), cancellation);
                 Remember(hashes.Uncompared);
                 ILookup<bool, ulong> isSame = hashes.Others.ToLookup(pair => pair.Value == hashes.Own.Hash, pair => pair.Key);
-                _last = new StoreComparison(revision, time.GetUtcNow(), [.. isSame[true]], [.. isSame[false]], [.. hashes.Uncompared.Keys]);
+                _last = new StoreComparison(
+                    revision, new MonotonicMoment(time), [.. isSame[true]], [.. isSame[false]], [.. hashes.Uncompared.Keys]);
                 return hashes;
             }
             catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)

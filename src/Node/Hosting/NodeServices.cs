@@ -302,7 +302,8 @@ internal static partial class NodeServices
     private static IServiceCollection AddObservation(this IServiceCollection services, NodeOptions options)
     {
         services.AddSingleton(p => new NodeDescription(
-            options.Member.Name, ApiVersion.WebEtcd, p.GetRequiredService<TimeProvider>().GetUtcNow(), p.GetRequiredService<EtcdStateMachine>().QuotaBytes,
+            options.Member.Name, ApiVersion.WebEtcd, new MonotonicMoment(p.GetRequiredService<TimeProvider>()),
+            p.GetRequiredService<EtcdStateMachine>().QuotaBytes,
             TimeSpan.FromMilliseconds(options.Raft.HeartbeatIntervalMs)));
         services.AddSingleton<ClientConnections>();
         services.AddSingleton<HealthCounts>();

@@ -9,6 +9,7 @@ using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.StateMachine;
@@ -58,7 +59,7 @@ internal sealed class NodeSampler(
             Name = node.Name,
             Reachable = true,
             Version = node.Version,
-            StartedAt = node.StartedAt,
+            StartedAt = node.Start.WallTime,
             ObservedAt = time.GetUtcNow(),
             Raft = raft with
             {
@@ -100,7 +101,7 @@ internal sealed class NodeSampler(
 
     internal static ComparisonView Of(StoreComparison? last) => last is null ? new() : new()
     {
-        At = last.At,
+        At = last.At.WallTime,
         Revision = last.Revision,
         Equal = [.. last.Same.Select(id => new ComparedMember { MemberId = id })],
     };
@@ -181,7 +182,7 @@ internal sealed class MemberListSampler(EtcdStateMachine stateMachine, Consensus
 /// <param name="Version">Version of WebEtcd.</param>
 /// <param name="QuotaBytes">Maximum size of the store; 0 for no limit.</param>
 /// <param name="Tick">Length of a tick of Raft.</param>
-internal sealed record NodeDescription(string Name, string Version, DateTimeOffset StartedAt, long QuotaBytes, TimeSpan Tick);
+internal sealed record NodeDescription(string Name, string Version, MonotonicMoment Start, long QuotaBytes, TimeSpan Tick);
 
 /// <summary>Builds Raft's state for display. Role, term, leader, and the commit and applied indexes are current; other details are from the last tick.</summary>
 internal static class RaftSampler

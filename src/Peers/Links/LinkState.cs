@@ -8,7 +8,7 @@ internal sealed class LinkState
     private readonly Lock _gate = new();
     private readonly MonotonicClock _clock;
     private bool _isConnected;
-    private DateTimeOffset _since;
+    private MonotonicMoment _since;
     private TimeSpan? _roundTrip;
     private RecentPings _pings = RecentPings.None;
     private string? _release;
@@ -18,7 +18,7 @@ internal sealed class LinkState
     public LinkState(MonotonicClock clock)
     {
         _clock = clock;
-        _since = clock.Time.GetUtcNow();
+        _since = new MonotonicMoment(clock.Time);
     }
 
     /// <summary>URL of the connection for raft messages; null while it is disconnected.</summary>
@@ -49,7 +49,7 @@ internal sealed class LinkState
         lock (_gate)
         {
             _isConnected = true;
-            _since = _clock.Time.GetUtcNow();
+            _since = new MonotonicMoment(_clock.Time);
             _release = release;
             _url = url;
 
@@ -64,7 +64,7 @@ internal sealed class LinkState
         lock (_gate)
         {
             _isConnected = false;
-            _since = _clock.Time.GetUtcNow();
+            _since = new MonotonicMoment(_clock.Time);
             _url = null;
             _pings = RecentPings.None;
         }
@@ -91,7 +91,7 @@ internal sealed class LinkState
         DateTimeOffset? lastHeard = lastDataMs < 0 ? null : _clock.Time.GetUtcNow().AddMilliseconds(lastDataMs - _clock.NowMs);
         lock (_gate)
         {
-            return new PeerLinkView(peer, _isConnected, _since, _roundTrip, lastHeard, queuedMessages, snapshot, _release) { Pings = _pings };
+            return new PeerLinkView(peer, _isConnected, _since.WallTime, _roundTrip, lastHeard, queuedMessages, snapshot, _release) { Pings = _pings };
         }
     }
 }

@@ -1,5 +1,6 @@
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Peers.Links;
@@ -16,9 +17,9 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerRoute ro
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Backoff _backoff = new(context.Options.MinBackoff, context.Options.MaxBackoff, Random.Shared);
     private readonly LogDeduplicator<ulong> _loggedErrors = new();
-    private readonly long _startedAt = context.Clock.Time.GetTimestamp();
+    private readonly MonotonicMoment _start = new(context.Clock.Time);
     private volatile SnapshotAttempt? _attempt;
-    private volatile TransferView _view = new() { Index = message.Snapshot?.Metadata.Index ?? 0, StartedAt = context.Clock.Time.GetUtcNow() };
+    private volatile TransferView _view = new() { Index = message.Snapshot?.Metadata.Index ?? 0 };
     private long _sentBytes;
     private long _totalBytes;
 
@@ -31,7 +32,7 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerRoute ro
     {
         get
         {
-            TransferView view = _view;
+            TransferView view = _view with { StartedAt = _start.WallTime };
             (long sent, long total) = Progress;
             bool isInstalled = view is { IsRunning: false, Failure: "" };
             return view with { SentBytes = isInstalled ? view.Bytes : sent > 0 && view.Bytes > 0 ? view.Bytes - (total - sent) : 0 };
@@ -71,7 +72,7 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerRoute ro
             Report(failure);
         }
 
-        _view = _view with { Duration = context.Clock.Time.GetElapsedTime(_startedAt), Failure = failure ?? "" };
+        _view = _view with { Duration = _start.Age, Failure = failure ?? "" };
         End = (context.Clock.NowMs, failure);
         _ended.TrySetResult();
     }

@@ -110,7 +110,8 @@ internal static class MemberChecks
                 FindingLevel.Warning,
                 FindingCodes.ClocksDiffer,
                 "Clocks differ",
-                $"Compared with this node: {string.Join(", ", differingClocks.Select(DescribeClock))}. Lease expiry, token expiry and the times of changes depend on these clocks.",
+                $"Compared with this node: {string.Join(", ", differingClocks.Select(DescribeClock))}. "
+                + "Token expiry and the times of changes and backups depend on these clocks.",
                 "Synchronize the clocks of all members with the same NTP servers.");
         }
 

@@ -77,6 +77,20 @@ public sealed class FeedTests : IDisposable
     }
 
     [Fact]
+    public void History_drops_the_samples_that_a_corrected_clock_has_left_in_the_future()
+    {
+        var time = new SteppingTime();
+        using ClusterHistory history = new(_observer, time);
+        foreach (int hours in (int[])[0, 8, -7])
+        {
+            time.Step(TimeSpan.FromHours(hours));
+            history.Sample();
+        }
+
+        Assert.Equal([Views.Start, Views.Start.AddHours(1)], history.Of(1).Select(sample => sample.At));
+    }
+
+    [Fact]
     public void History_is_limited_and_drops_removed_members()
     {
         using ClusterHistory history = new(_observer, TimeProvider.System);

@@ -124,8 +124,18 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
 internal sealed class ShiftedTime : TimeProvider
 {
     private long _shiftTicks = -TimeSpan.FromDays(7).Ticks;
+    private long _passedSeconds;
+
+    public override long GetTimestamp() => base.GetTimestamp() + (Interlocked.Read(ref _passedSeconds) * TimestampFrequency);
 
     public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(Interlocked.Read(ref _shiftTicks));
 
     public void Shift(TimeSpan by) => Interlocked.Add(ref _shiftTicks, by.Ticks);
+
+    /// <summary>Moves the monotonic clock too.</summary>
+    public void Pass(TimeSpan time)
+    {
+        Shift(time);
+        Interlocked.Add(ref _passedSeconds, (long)time.TotalSeconds);
+    }
 }

@@ -183,13 +183,34 @@ public sealed class ChainRulesTests
         Assert.Equal(600_000, ChainRules.OnListed(Start, Moment(leader: 1), listed).Due.ListMs);
     }
 
+    [Fact]
+    public void After_a_change_of_the_key_only_new_backups_are_bases_whatever_their_dates()
+    {
+        ChainState state = ChainRules.OnKeyChanged(Start, Moment(leader: 1) with { LastSaved = At(90), LastCaptured = At(100) });
+        Assert.False(ChainRules.CanBeBase(state, At(90)) || ChainRules.CanBeBase(state, At(100)));
+        Assert.True(ChainRules.CanBeBase(state, At(100) with { TimeMs = 1 }));
+    }
+
+    [Theory]
+    [InlineData(-600_000, 30_000)]
+    [InlineData(600_000, 31_000)]
+    public void The_clock_of_the_leader_neither_hides_nor_causes_a_delay(long aheadMs, long expectedMs)
+    {
+        MemberMoment now = Moment(leader: 2, nowMs: 31_000) with { WallMs = At(130).TimeMs + aheadMs };
+        now.Ages.Record(99, 0);
+        now.Ages.Record(100, 1000);
+        Assert.Equal((1L, expectedMs), ChainLoss.After(At(99), Start, now));
+        Assert.Equal(expectedMs, ChainLoss.AgeMsAfter(At(99), now));
+    }
+
     private void AddChain(ulong chain, int end, ulong writer, ulong directoryId = OwnDirectory)
     {
         _place.AddBase(chain, 1, _place.AddBackup(NameAt((int)chain), NoteOf(1, directoryId)), directoryId);
         _place.AddPiece(chain, 1, end, directoryId, writer);
     }
 
-    private MemberMoment Moment(ulong leader, long nowMs = 0) => new(1, 1, leader, nowMs, At(300).TimeMs + nowMs, _changes, LastCaptured: null);
+    private MemberMoment Moment(ulong leader, long nowMs = 0) =>
+        new(1, 1, leader, nowMs, At(300).TimeMs + nowMs, _changes, LastCaptured: null) { Ages = new() };
 
     private ChainState List(ChainState state, MemberMoment now, ChainFile? damaged = null)
     {

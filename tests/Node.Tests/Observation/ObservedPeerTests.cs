@@ -1,5 +1,7 @@
 using WebEtcd.Node.Observation.Peers;
+using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Observation.Fakes;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos.Observation;
 
@@ -8,13 +10,14 @@ namespace WebEtcd.Node.Tests.Observation;
 public sealed class ObservedPeerTests
 {
     private static readonly DateTimeOffset Now = new(2026, 3, 1, 12, 0, 0, TimeSpan.Zero);
+    private static readonly MonotonicMoment Received = new(new ManualTime { WallOffset = Now - DateTimeOffset.UnixEpoch });
 
     [Fact]
     public void A_view_arrives_complete_with_times_of_this_clock()
     {
         DateTimeOffset there = Now.AddHours(3);
         ObservedPeer peer = new(2);
-        peer.Answered(new ObserveAnswer { NowMicros = Micros.Of(there), Member = RecordMessage<MemberView>.Write(ObservedViews.Member(2, there)) }, Now, TimeSpan.FromMilliseconds(1));
+        peer.Answered(new ObserveAnswer { NowMicros = Micros.Of(there), Member = RecordMessage<MemberView>.Write(ObservedViews.Member(2, there)) }, Received, TimeSpan.FromMilliseconds(1));
         Assert.Equivalent(ObservedViews.Member(2, Now) with { ClockAhead = peer.View!.ClockAhead }, peer.View, strict: true);
         Assert.Equal(3, peer.View.ClockAhead.TotalHours, 0.001);
     }
@@ -86,6 +89,6 @@ public sealed class ObservedPeerTests
     {
         var answer = new ObserveAnswer { Epoch = epoch, NowMicros = Micros.Of(Now) };
         answer.Events.AddRange(sequences.Select(sequence => new EventRow { Sequence = sequence, Kind = "SlowSync", Text = $"{sequence}" }));
-        return [.. peer.Answered(answer, Now, TimeSpan.FromMilliseconds(1)).Select(item => item.Text)];
+        return [.. peer.Answered(answer, Received, TimeSpan.FromMilliseconds(1)).Select(item => item.Text)];
     }
 }

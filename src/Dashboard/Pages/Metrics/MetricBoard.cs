@@ -169,8 +169,9 @@ internal sealed class MetricSource(ClusterHistory history, IClusterArchive? arch
     /// <summary>Whether the board is out of date, because there are new points.</summary>
     public bool IsOld(MetricBoard board, MetricsAddress address, DateTimeOffset now) =>
         board.IsPast ? false
-        : archive is null || IsLive(address, now) ? board.Span.End(now) > board.End
-        : now - board.Until - MetricBoard.WriteDelay >= (board.Span.StepSeconds < MaxRefreshInterval.TotalSeconds ? TimeSpan.FromSeconds(board.Span.StepSeconds) : MaxRefreshInterval);
+        : archive is null || IsLive(address, now) ? board.Span.End(now) != board.End
+        : (now - board.Until - MetricBoard.WriteDelay).Duration()
+            >= (board.Span.StepSeconds < MaxRefreshInterval.TotalSeconds ? TimeSpan.FromSeconds(board.Span.StepSeconds) : MaxRefreshInterval);
 
     // A part of the last minutes has more details in memory than on disk.
     private static bool IsInMemory(MetricsAddress address, DateTimeOffset now) =>

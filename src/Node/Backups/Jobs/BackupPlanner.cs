@@ -28,9 +28,10 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
     private static readonly TimeSpan MaxGrace = TimeSpan.FromHours(1);
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
+    private volatile ClockReading _planned = new(time.GetUtcNow(), time.GetTimestamp());
     private volatile BackupState _state = new(address, areEncrypted, LastAt: null, LastBytes: 0, Problem: null, time.GetUtcNow());
     private volatile string[] _futureNames = [];
-    private DateTimeOffset? _plannedAt;
+    private bool _hasPlan;
     private DateTimeOffset? _savedAt;
 
     /// <summary>Why the last attempt has failed; null if it has not.</summary>
@@ -42,9 +43,9 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
     public TimeSpan TimeUntilDue => _state.NextAt - time.GetUtcNow();
 
     /// <summary>Whether to call <see cref="Review"/>: at the start, from time to time, and if the clock was set back.</summary>
-    public bool NeedsListing => _plannedAt is not { } plannedAt
-        || WallClock.IsInFuture(plannedAt, time.GetUtcNow())
-        || time.GetUtcNow() - plannedAt >= (_futureNames.Length > 0 ? MisdatedListInterval : ListInterval);
+    public bool NeedsListing => !_hasPlan
+        || WallClock.IsInFuture(_planned.Wall, time.GetUtcNow())
+        || time.GetUtcNow() - _planned.Wall >= (_futureNames.Length > 0 ? MisdatedListInterval : ListInterval);
 
     /// <summary>Returns the message of an expected error. For other errors, returns only the type name, because the message may contain secrets.</summary>
     public static string ReasonOf(Exception error) =>
@@ -65,7 +66,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
     /// <summary>Plans again between attempts. That never postpones a retry, or a time of day that has just come.</summary>
     public void Review(IReadOnlyList<NamedBackup>? listed, string? listProblem)
     {
-        bool isFirst = _plannedAt is null;
+        bool isFirst = !_hasPlan;
         BackupState state = Plan(listed, _attemptProblem ?? listProblem);
         _state = isFirst || state.NextAt < _state.NextAt ? state : state with { NextAt = _state.NextAt };
     }
@@ -100,7 +101,10 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
     public IEnumerable<Finding> FindOverdue(bool hasLeader)
     {
         BackupState state = _state;
-        DateTimeOffset now = time.GetUtcNow();
+        ClockReading planned = _planned;
+
+        // The schedule follows the wall clock, but setting that clock back must not hide an attempt that hangs.
+        DateTimeOffset now = new[] { time.GetUtcNow(), planned.Wall + time.GetElapsedTime(planned.Timestamp) }.Max();
         var grace = TimeSpan.FromTicks(Math.Clamp(schedule.Interval.Ticks, MinGrace.Ticks, MaxGrace.Ticks));
 
         // A member that was down gets the same time to catch up.
@@ -124,7 +128,8 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
     private BackupState Plan(IReadOnlyList<NamedBackup>? listed, string? problem)
     {
         DateTimeOffset now = time.GetUtcNow();
-        _plannedAt = now;
+        _hasPlan = true;
+        _planned = new ClockReading(now, time.GetTimestamp());
 
         // If the files cannot be listed, the last known values stay.
         DateTimeOffset? lastAt = UnlessInFuture(_state.LastAt);
@@ -156,4 +161,6 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
 
         DateTimeOffset? UnlessInFuture(DateTimeOffset? stored) => stored is { } at && WallClock.IsInFuture(at, now) ? null : stored;
     }
+
+    private sealed record ClockReading(DateTimeOffset Wall, long Timestamp);
 }

@@ -53,7 +53,7 @@ internal static class ChainRules
         state is { Role: ChainRole.Writing, HasBase: false } && now.NowMs >= state.Due.BackupMs && now.NowMs < state.Due.ListMs;
 
     /// <summary>A restore takes one key, so a backup from before its replacement cannot be a base.</summary>
-    public static bool CanBeBase(ChainState state, BackupPosition backup) => backup.TimeMs > state.KeyChangedAtMs;
+    public static bool CanBeBase(ChainState state, BackupPosition backup) => !state.BackupsOfOldKey.Contains(backup);
 
     /// <summary>
     /// No piece leads on from a backup that was captured before the chain began, so as a base it would be followed by a gap. A chain can
@@ -148,7 +148,7 @@ internal static class ChainRules
         Restorable = state.HasBase ? to : state.Restorable,
         Position = to,
         NeedsPiece = false,
-        CompleteAtMs = to.TimeMs,
+        CompleteAtMs = startedAtMs,
         Due = state.Due with { PieceMs = startedAtMs + (bytes > LargePieceBytes ? 0 : PieceIntervalMs) },
     };
 
@@ -161,7 +161,8 @@ internal static class ChainRules
     }
 
     /// <summary>A restore takes one key, so each key has its own chain.</summary>
-    public static ChainState OnKeyChanged(ChainState state, MemberMoment now) => Leave(state) with { KeyChangedAtMs = now.WallMs };
+    public static ChainState OnKeyChanged(ChainState state, MemberMoment now) =>
+        Leave(state) with { BackupsOfOldKey = [now.LastCaptured, now.LastSaved] };
 
     /// <summary>Each full backup displaces an old one, so repeated requests must wait longer and longer.</summary>
     public static ChainState OnBackupRequested(ChainState state, MemberMoment now)
@@ -296,17 +297,21 @@ internal static class ChainLoss
         }
 
         long revisions = Math.Max(0, now.Changes.Position.Revision - (saved?.Revision ?? 1));
-        long firstMs = now.Changes.TimeMsOf((saved?.Revision ?? 1) + 1);
-        if (firstMs == 0)
+        long first = (saved?.Revision ?? 1) + 1;
+        long ageMs = now.Changes.TimeMsOf(first) switch
         {
-            // Either only tables have changed, or the time of the revision was compacted.
-            firstMs = saved is null || revisions == 0 ? state.CompleteAtMs : saved.TimeMs;
-        }
+            > 0 and long timeMs => now.AgeMsOf(first, timeMs),
 
-        return (revisions, Math.Max(1, now.WallMs - firstMs));
+            // Either the time of the revision was compacted, or only tables have changed.
+            _ when saved is not null && revisions > 0 => now.AgeMsOf(first, saved.TimeMs),
+            _ => now.NowMs - state.CompleteAtMs,
+        };
+        return (revisions, Math.Max(1, ageMs));
     }
 
     /// <summary>The age of the first revision after a position; 0 if it has no later revision.</summary>
     public static long AgeMsAfter(BackupPosition? saved, MemberMoment now) =>
-        saved is not null && now.Changes.TimeMsOf(saved.Revision + 1) is > 0 and long timeMs ? Math.Max(1, now.WallMs - timeMs) : 0;
+        saved is not null && now.Changes.TimeMsOf(saved.Revision + 1) is > 0 and long timeMs
+            ? Math.Max(1, now.AgeMsOf(saved.Revision + 1, timeMs))
+            : 0;
 }

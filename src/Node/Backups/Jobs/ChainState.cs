@@ -19,7 +19,7 @@ internal enum ChainRole
 }
 
 /// <summary>All that a member knows of its continuous backup. <see cref="ChainRules"/> makes each state from the one before.</summary>
-/// <param name="CompleteAtMs">When the place last had all changes, in milliseconds since 1970.</param>
+/// <param name="CompleteAtMs">When the place last had all changes, by the monotonic clock.</param>
 internal sealed record ChainState(long CompleteAtMs)
 {
     public ChainRole Role { get; init; }
@@ -48,8 +48,8 @@ internal sealed record ChainState(long CompleteAtMs)
     /// <summary>Chains that this process never continues again.</summary>
     public ImmutableHashSet<ulong> LeftChains { get; init; } = [];
 
-    /// <summary>When the key was replaced, in milliseconds since 1970. Earlier full backups cannot be bases.</summary>
-    public long KeyChangedAtMs { get; init; } = long.MinValue;
+    /// <summary>The full backups that were under way or saved last when the key was replaced. They cannot be bases.</summary>
+    public IReadOnlyList<BackupPosition?> BackupsOfOldKey { get; init; } = [];
 
     /// <summary>When the last step began, by the monotonic clock.</summary>
     public long StepAtMs { get; init; }
@@ -101,4 +101,12 @@ internal sealed record MemberMoment(
     ulong MemberId, ulong Term, ulong LeaderId, long NowMs, long WallMs, IRecentChanges Changes, BackupPosition? LastCaptured)
 {
     public bool IsLeader => LeaderId == MemberId;
+
+    /// <summary>The state in its latest full backup that is complete.</summary>
+    public BackupPosition? LastSaved { get; init; }
+
+    public required RevisionAges Ages { get; init; }
+
+    /// <param name="timeMs">The time of the revision by a wall clock.</param>
+    public long AgeMsOf(long revision, long timeMs) => Ages.Correct(revision, WallMs - timeMs, NowMs);
 }

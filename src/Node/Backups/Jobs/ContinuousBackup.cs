@@ -27,7 +27,8 @@ internal sealed partial class ContinuousBackup(
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
     private readonly RecentChanges _changes = new(machine);
-    private volatile ChainState _state = new(clock.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    private readonly RevisionAges _ages = new();
+    private volatile ChainState _state = new(clock.NowMs);
     private SavedBackup? _handledBackup;
     private long _placeSeenMs;
 
@@ -71,14 +72,21 @@ internal sealed partial class ContinuousBackup(
     private bool IsCheckDue => writer.Checks.HasNewDamage
         || (_state.Role == ChainRole.Writing && writer.CheckProblem is null && writer.Cleanup.IsCompleted && CountUnchecked(_state) > 0);
 
-    private MemberMoment Now => new(
-        member.Identity.MemberId,
-        member.Term,
-        member.LeaderId,
-        clock.NowMs,
-        clock.Time.GetUtcNow().ToUnixTimeMilliseconds(),
-        _changes,
-        fullBackups.LastCaptured);
+    private MemberMoment Now
+    {
+        get
+        {
+            // Readers of the state record too, because the steps stop while the backup location hangs.
+            long nowMs = clock.NowMs;
+            _ages.Record(_changes.Position.Revision, nowMs);
+            long wallMs = clock.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            return new(member.Identity.MemberId, member.Term, member.LeaderId, nowMs, wallMs, _changes, fullBackups.LastCaptured)
+            {
+                LastSaved = fullBackups.LastSaved?.Position,
+                Ages = _ages,
+            };
+        }
+    }
 
     /// <summary>Takes steps until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -194,7 +202,7 @@ internal sealed partial class ContinuousBackup(
         MemberMoment now = Now;
         if (!ChainRules.HasPieceToSave(_state, now))
         {
-            _state = _state.Role == ChainRole.Writing ? _state with { CompleteAtMs = now.WallMs } : _state;
+            _state = _state.Role == ChainRole.Writing ? _state with { CompleteAtMs = now.NowMs } : _state;
             return;
         }
 

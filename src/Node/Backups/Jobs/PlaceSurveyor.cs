@@ -100,7 +100,7 @@ internal sealed partial class PlaceSurveyor(
 
         IEnumerable<NamedBackup> own = PruningRules.BackupsNamed(ownership, Prefixes).Where(backup => backup.Owner == Owner.Own);
         LastBackup.Resume(_savedEarlier.Value.Concat(own.Select(backup => backup.File.Name)), content.Backups.Values);
-        _first ??= new FirstListing([.. content.Backups.Keys, .. content.Chains.Select(chain => chain.Last.Name)], time.GetUtcNow());
+        _first ??= new FirstListing([.. content.Backups.Keys, .. content.Chains.Select(chain => chain.Last.Name)], new MonotonicMoment(time));
         _last = ownership;
         return ownership;
     }
@@ -132,7 +132,7 @@ internal sealed partial class PlaceSurveyor(
 
         string[] names = MemberNames;
         string[] otherPrefixes = [.. names.Where(name => name != settings.MemberName).SelectMany(name => BackupName.PrefixesOf(name, names))];
-        DateTimeOffset ownSince = OwnNotes.Select(note => DateTimeOffset.FromUnixTimeMilliseconds(note.TimeMs)).Append(first.At).Min();
+        DateTimeOffset ownSince = OwnNotes.Select(note => DateTimeOffset.FromUnixTimeMilliseconds(note.TimeMs)).Append(first.At.WallTime).Min();
         DateTimeOffset? emptyAt = RestoreRecord.Length == 0 && EmptyAtMs is > 0 and long ms ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null;
         var view = new PlaceView(place, ownership, Prefixes, otherPrefixes, ownSince, first.Names, emptyAt);
         return PlaceFindings.Of(view, settings.KeepCount, settings.CommandFlags, time.GetUtcNow());
@@ -287,5 +287,5 @@ internal sealed partial class PlaceSurveyor(
         }
     }
 
-    private sealed record FirstListing(HashSet<string> Names, DateTimeOffset At);
+    private sealed record FirstListing(HashSet<string> Names, MonotonicMoment At);
 }

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Peers;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Observation;
 
 namespace WebEtcd.Node.Observation.Peers;
@@ -65,7 +66,7 @@ internal sealed class PeerObservation(
         // If this process was frozen, the answer can overtake the timeout. It would pass for a report of this moment.
         if (roundTrip <= 2 * RequestTimeout)
         {
-            peerViews.Answered(member, answer, time.GetUtcNow(), roundTrip);
+            peerViews.Answered(member, answer, new MonotonicMoment(time), roundTrip);
         }
 
         return answer;

@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos.Observation;
 
@@ -52,7 +54,7 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
         }
     }
 
-    public void Answered(ulong memberId, ObserveAnswer answer, DateTimeOffset receivedAt, TimeSpan roundTrip)
+    public void Answered(ulong memberId, ObserveAnswer answer, MonotonicMoment received, TimeSpan roundTrip)
     {
         bool isReachableAgain;
         string name;
@@ -60,7 +62,7 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
         {
             ObservedPeer peer = GetOrAddPeerLocked(memberId);
             isReachableAgain = peer is { IsReachable: false, View: not null };
-            ledger.Add(peer.Answered(answer, receivedAt, roundTrip));
+            ledger.Add(peer.Answered(answer, received, roundTrip));
             EventRelay.Receive(ledger, answer.Relayed);
             RecordClocksLocked(peer.View!, answer);
             name = peer.View!.NameOrId();
@@ -140,9 +142,23 @@ internal sealed class ObservedPeer(ulong memberId)
     private int _failures;
     private long _epoch;
     private long _sequence;
+    private Report? _report;
+    private MemberView? _view;
 
     /// <summary>The member's last view; null if the member has never responded.</summary>
-    public MemberView? View { get; private set; }
+    public MemberView? View
+    {
+        get
+        {
+            // This member's clock may have been set since the last response.
+            if (_report is { } report && report.Received.WallTime != _view!.ObservedAt)
+            {
+                _view = Read(report);
+            }
+
+            return _view;
+        }
+    }
 
     public bool IsReachable { get; private set; }
 
@@ -150,13 +166,13 @@ internal sealed class ObservedPeer(ulong memberId)
     public ObserveRequest Request => new() { Epoch = _epoch, AfterSequence = _sequence };
 
     /// <summary>Handles a response. Returns the new events in it, oldest first.</summary>
-    public List<ClusterEvent> Answered(ObserveAnswer answer, DateTimeOffset receivedAt, TimeSpan roundTrip)
+    public List<ClusterEvent> Answered(ObserveAnswer answer, MonotonicMoment received, TimeSpan roundTrip)
     {
         DateTimeOffset peerTime = Micros.ToTime(answer.NowMicros);
-        _clock.Add(receivedAt, roundTrip, peerTime);
-
-        // Convert all times to this member's clock, so that ages are displayed correctly.
-        View = RecordMessage<MemberView>.Read(answer.Member, receivedAt - peerTime) with { MemberId = memberId, Reachable = true, ObservedAt = receivedAt, ClockAhead = _clock.Ahead };
+        _clock.Add(received.WallTime, roundTrip, peerTime);
+        var report = new Report(answer.Member, peerTime, received);
+        _view = Read(report);
+        _report = report;
         _failures = 0;
         IsReachable = true;
 
@@ -187,6 +203,16 @@ internal sealed class ObservedPeer(ulong memberId)
         IsReachable &= !becomesUnreachable;
         return becomesUnreachable;
     }
+
+    /// <summary>Converts all times to this member's clock, so that ages are displayed correctly.</summary>
+    private MemberView Read(Report report)
+    {
+        DateTimeOffset receivedAt = report.Received.WallTime;
+        MemberView view = RecordMessage<MemberView>.Read(report.Member, receivedAt - report.PeerTime);
+        return view with { MemberId = memberId, Reachable = true, ObservedAt = receivedAt, ClockAhead = _clock.Ahead };
+    }
+
+    private sealed record Report(ByteString Member, DateTimeOffset PeerTime, MonotonicMoment Received);
 }
 
 /// <summary>
