@@ -24,9 +24,6 @@ internal static class MessageWriter
     /// <summary>Maximum length of a Discord message.</summary>
     private const int MaxDiscordCharacters = 2000;
 
-    /// <summary>Alertmanager ends an alert after this time unless the alert is sent again.</summary>
-    private static readonly TimeSpan AlertLifetime = TimeSpan.FromMinutes(5);
-
     /// <summary>A warning, so that it takes the routes of real alerts.</summary>
     public static FindingNotice Test { get; } = new(new Finding(
         FindingLevel.Warning,
@@ -47,8 +44,8 @@ internal static class MessageWriter
 
             // Google Chat has no escape for the bracket that begins a link or a mention.
             MessageFormat.GoogleChat => new JsonObject { ["text"] = CodeBefore(text, cluster.Replace('<', '‹')) },
-            MessageFormat.Alertmanager =>
-                new JsonArray([.. notification.Announced.Select(first => AlertmanagerAlert(notification, first, reporter, now))]),
+            MessageFormat.Alertmanager => new JsonArray(
+                [.. notification.Announced.Select(first => WithEnd(AlertmanagerAlert(notification, first, reporter), notification, now))]),
             _ => WithCluster(JsonMessage(notification, NameBefore(text, cluster), reporter, now), cluster),
         };
         return JsonText.Of(message);
@@ -126,8 +123,7 @@ internal static class MessageWriter
 
     // Alertmanager identifies alerts by their labels, and another member may report the end. So labels lack the sender.
     // They keep the title and level that were announced: with other labels, the first alert would expire and count as resolved.
-    private static JsonObject AlertmanagerAlert(
-        FindingNotice notification, Finding announced, Reporter reporter, DateTimeOffset now) => new()
+    private static JsonObject AlertmanagerAlert(FindingNotice notification, Finding announced, Reporter reporter) => new()
     {
         ["labels"] = WithCluster(
             new JsonObject
@@ -148,11 +144,20 @@ internal static class MessageWriter
                 ["reported_by"] = reporter.Member,
             },
             reporter.ClusterName),
-
-        // Without a start, Alertmanager takes the end for it. Of repeated alerts it keeps the earliest start.
-        ["startsAt"] = now,
-        ["endsAt"] = notification.IsOver ? now : now + AlertLifetime,
     };
+
+    /// <summary>An open alert has no times, so Alertmanager dates it by its own clock and its <c>resolve_timeout</c>.</summary>
+    private static JsonObject WithEnd(JsonObject alert, FindingNotice notification, DateTimeOffset now)
+    {
+        if (notification.IsOver)
+        {
+            // Of repeated alerts, Alertmanager keeps the earliest start.
+            alert["startsAt"] = now;
+            alert["endsAt"] = now;
+        }
+
+        return alert;
+    }
 
     private static JsonObject JsonMessage(FindingNotice notification, string text, Reporter reporter, DateTimeOffset now) => new()
     {

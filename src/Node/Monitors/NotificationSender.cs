@@ -4,6 +4,7 @@ using WebEtcd.Cli;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Node.Monitors;
@@ -19,7 +20,8 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
     private readonly HttpClient _http = CreateClient();
     private readonly ReceiverAddress _address = new(url, format);
     private readonly Lock _gate = new();
-    private DateTimeOffset? _acceptedAt;
+    private MonotonicMoment? _acceptedAt;
+    private volatile ReceiverClock? _receiverClock;
     private Failure? _failure;
 
     public IReadOnlyList<TimeSpan> RetryDelays { get; init; } =
@@ -40,6 +42,10 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
         }
     }
 
+    /// <summary>Alertmanager compares the end of an alert with its own clock, and fires until then.</summary>
+    private DateTimeOffset MessageTime =>
+        format == MessageFormat.Alertmanager && _receiverClock is { } clock ? clock.Date + clock.Read.Age : time.GetUtcNow();
+
     /// <summary>Adds the last result to this member's view. All users can read that, so it lacks the receiver's text.</summary>
     public MemberView AddTo(MemberView view)
     {
@@ -47,7 +53,7 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
         {
             return view with
             {
-                NotifiedAt = _acceptedAt,
+                NotifiedAt = _acceptedAt?.WallTime,
                 NotificationFailure = _failure is { } failure
                     ? $"Messages to {url.Host} fail: {failure.Problem}. The first of them was “{failure.FirstTitle}”."
                     : "",
@@ -78,7 +84,7 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
         {
             using var timeout = new CancellationTokenSource(AnswerTimeout, time);
             using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-            delivery = await PostAsync(MessageWriter.Write(format, notification, reporter, time.GetUtcNow()), timeoutOrCaller.Token);
+            delivery = await PostAsync(MessageWriter.Write(format, notification, reporter, MessageTime), timeoutOrCaller.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -116,7 +122,7 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
             }
 
             _failure = problem is null ? null : new Failure(_failure?.FirstTitle ?? title, title, problem, delivery.MayHaveArrived);
-            _acceptedAt = problem is null ? time.GetUtcNow() : null;
+            _acceptedAt = problem is null ? new MonotonicMoment(time) : null;
         }
     }
 
@@ -129,6 +135,11 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
             Content = new ByteArrayContent(message) { Headers = { ContentType = new MediaTypeHeaderValue("application/json", "utf-8") } },
         };
         using HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        if (response.Headers.Date is { } date && date.Year < DateTimeOffset.MaxValue.Year)
+        {
+            _receiverClock = new ReceiverClock(date, new MonotonicMoment(time));
+        }
+
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellation);
         byte[] bytes = new byte[MaxAnswerBytes];
         int length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellation);
@@ -148,6 +159,9 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The notification \"{Title}\" could not be delivered to {Host}: {Problem}")]
     private partial void NotDelivered(string title, string host, string problem);
+
+    /// <summary>The Date header of the last answer.</summary>
+    private sealed record ReceiverClock(DateTimeOffset Date, MonotonicMoment Read);
 
     /// <summary>The attempts since the last accepted message.</summary>
     private sealed record Failure(string FirstTitle, string LastTitle, string Problem, bool MayHaveArrived);

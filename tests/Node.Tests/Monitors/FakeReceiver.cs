@@ -20,6 +20,9 @@ internal sealed class FakeReceiver(WebApplication app) : IAsyncDisposable
 
     public string Body { get; set; } = "";
 
+    /// <summary>The time in the Date header of each answer.</summary>
+    public DateTimeOffset Date { get; } = new(2030, 1, 31, 14, 0, 0, TimeSpan.Zero);
+
     public static async Task<FakeReceiver> StartAsync()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -44,6 +47,7 @@ internal sealed class FakeReceiver(WebApplication app) : IAsyncDisposable
         Requests.Enqueue(new ReceivedRequest(target, headers.Authorization.ToString(), headers.UserAgent.ToString(), await reader.ReadToEndAsync()));
         http.Response.StatusCode = FirstStatuses.TryDequeue(out int status) ? status : Status;
         http.Response.Headers.Location = Url("/moved" + target).ToString();
+        http.Response.GetTypedHeaders().Date = Date;
         await http.Response.WriteAsync(Body);
     }
 }

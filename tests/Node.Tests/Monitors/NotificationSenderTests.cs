@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Testing;
@@ -17,6 +18,22 @@ public sealed class NotificationSenderTests
     private static readonly Reporter s_reporter = new("n1", "00c1");
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(-10)]
+    [InlineData(10)]
+    public async Task An_alert_fires_and_ends_by_the_clock_of_the_receiver(int minutesAhead)
+    {
+        await using FakeReceiver receiver = await FakeReceiver.StartAsync();
+        var time = new ManualTime { WallOffset = receiver.Date.AddMinutes(minutesAhead) - DateTimeOffset.UnixEpoch };
+        using NotificationSender sender = new(receiver.Url("/api/v2/alerts"), MessageFormat.Alertmanager, time, NullLogger.Instance);
+        await sender.SendOnceAsync(s_notice, s_reporter, Cancellation);
+        Assert.Equal(["labels", "annotations"], receiver.Requests.Last().Json[0].EnumerateObject().Select(field => field.Name));
+
+        time.Advance(TimeSpan.FromSeconds(30));
+        await sender.SendOnceAsync(new FindingNotice(s_notice.Finding, FindingEnd.Solved), s_reporter, Cancellation);
+        Assert.Equal(receiver.Date.AddSeconds(30), receiver.Requests.Last().Json[0].GetProperty("endsAt").GetDateTimeOffset());
+    }
 
     [Fact]
     public async Task A_rejected_message_is_sent_again()
