@@ -157,9 +157,20 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         }
 
         string? failure = problems.Length > 0 ? $"files of chain {chain.Name} are damaged, or of another timeline"
-            : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? $"chain {chain.Name} has a gap"
+            : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? DescribeGap(chain, periods)
             : uncheckedCount > 0 ? notChecked
             : null;
         return new ChainReport(string.Join('\n', lines), periods.Count > 0, failure);
+    }
+
+    /// <summary>Names the files on both sides of the first gap.</summary>
+    private string DescribeGap(BackupChain chain, IReadOnlyList<CoveredPeriod> periods)
+    {
+        ChainFile? before = periods.Count > 0 ? periods[0].LastFile : null;
+        ChainFile after = chain.Files.Where(file => before is null || file.To.Index > before.To.Index).MinBy(file => file.From.Index)
+            ?? chain.Last;
+        return before is null
+            ? $"chain {chain.Name} has a gap: there is no full backup for {store.AddressOf(after)}"
+            : $"chain {chain.Name} has a gap between {store.AddressOf(before)} and {store.AddressOf(after)}";
     }
 }

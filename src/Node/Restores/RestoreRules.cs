@@ -71,7 +71,14 @@ internal class RestoreRules
         bool IsNewer(string name) =>
             BackupName.TimeOf(name) > chain.End.Time || noted.Any(file => file.Name == name && file.Revision > chain.End.Revision);
 
-        return place.Backups.Where(name => IsNewer(name) && place.ChainOf(name) is null).MaxBy(static name => BackupName.TimeOf(name));
+        // A backup with a wrong date stays when the changes after it are pruned.
+        IEnumerable<string> earlier = (place.ClusterOf(chain)?.Notes ?? [])
+            .Where(note => chain.Periods is [{ } first, ..] && note.Index < first.Start.Index && !note.Disowned.Contains(chain.Name))
+            .Select(note => note.Backup)
+            .OfType<string>();
+        return place.Backups.Except(earlier)
+            .Where(name => IsNewer(name) && place.ChainOf(name) is null)
+            .MaxBy(static name => BackupName.TimeOf(name));
     }
 
     /// <summary>Whether <c>--at latest</c> restores the newest chain of a comparison.</summary>
@@ -90,6 +97,9 @@ internal class RestoreRules
         };
         return new LatestChoice(outcome, newest);
     }
+
+    /// <inheritdoc cref="TimeRules"/>
+    public virtual TimeChoice ChooseRevision(IReadOnlyList<PeriodTimes> periods, long timeMs) => TimeRules.Choose(periods, timeMs);
 
     /// <summary>Whether a restore may go on with the piece of a link.</summary>
     public virtual bool Accepts(ChainLink link) => !link.IsWrong;

@@ -48,9 +48,10 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 IReadOnlyList<BackupChain> chains = content.FindChains(request.Chain, place.Address);
                 if (!moment.IsLatest)
                 {
-                    var finder = new RestorePointFinder(_store, key, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
+                    var finder = new RestorePointFinder(
+                        _store, key, Rules, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
                     RestorePlan plan = await finder.PlanAsync(content, chains, moment, cancellation);
-                    return await RestoreAsync(content, plan, moment.TimeMs ?? 0, request, target, cancellation);
+                    return await RestoreAsync(content, plan, timeMs: 0, request, target, cancellation);
                 }
 
                 ChainVerdict verdict = await content.CompareAsync(place, key, chains, cancellation);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Google.Protobuf;
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Startup;
@@ -123,7 +124,7 @@ internal static class SnapshotRestore
     private static long TimeMsOf(long revision, ReadOnlyMemory<byte> lastOrigins)
     {
         OriginBlockRow block = OriginBlockRow.Parser.ParseFrom(lastOrigins.Span);
-        return block.LastRevision == revision ? block.LastTimeMs - (block.Origins.LastOrDefault()?.ClockOffsetMs ?? 0) : 0;
+        return ChainLink.MarkOf(revision, block);
     }
 
     private static OriginTables? OriginsOf(IEnumerable<ReadOnlyMemory<byte>> blocks, NodeStorage storage)

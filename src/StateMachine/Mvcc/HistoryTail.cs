@@ -49,9 +49,16 @@ public static class OriginSlices
     public static IEnumerable<OriginBlockRow> Select(IEnumerable<OriginBlockRow> blocks, Func<long, bool> isWanted) =>
         Select(blocks.Select(OriginBlock.FromRow), isWanted);
 
-    /// <inheritdoc cref="OriginTimes.RevisionAt"/>
-    public static long RevisionAt(IEnumerable<OriginBlockRow> blocks, long timeMs) =>
-        OriginTimes.RevisionAt([.. blocks.Select(OriginBlock.FromRow)], timeMs);
+    /// <summary>The revision that a read at this time gets; 0 if all revisions are later.</summary>
+    public static long RevisionAt(IEnumerable<RevisionTime> revisions, long timeMs) => OriginTimes.FindAmong(revisions, timeMs);
+
+    public static IEnumerable<RevisionTime> TimesOf(OriginBlockRow row)
+    {
+        var block = OriginBlock.FromRow(row);
+        List<OriginEntry> entries = [];
+        Decode(block, entries);
+        return entries.Select(entry => new RevisionTime(entry.Revision, entry.TimeMs - block.Origins[entry.Origin].ClockOffsetMs));
+    }
 
     internal static IEnumerable<OriginBlockRow> Select(IEnumerable<OriginBlock> blocks, Func<long, bool> isWanted)
     {

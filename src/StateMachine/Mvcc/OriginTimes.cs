@@ -69,6 +69,18 @@ internal static class OriginTimes
         return search.Found;
     }
 
+    /// <summary>The same for single revisions, in their order.</summary>
+    public static long FindAmong(IEnumerable<RevisionTime> revisions, long timeMs)
+    {
+        var search = new Search(timeMs);
+        foreach (RevisionTime revision in revisions)
+        {
+            search.Visit(revision.Revision, revision.TimeMs);
+        }
+
+        return search.Found;
+    }
+
     /// <summary>The first revision with a known time after those that were made before a time; <see cref="long.MaxValue"/> for none.</summary>
     public static long FirstSince(List<OriginBlock> blocks, long timeMs)
     {
@@ -104,6 +116,9 @@ internal static class OriginTimes
         }
     }
 }
+
+/// <param name="TimeMs">By the leader's clock, in milliseconds since 1970.</param>
+public readonly record struct RevisionTime(long Revision, long TimeMs);
 
 /// <summary>The leader's clock was set back between two revisions.</summary>
 /// <param name="Revision">The first revision after the step.</param>

@@ -44,15 +44,21 @@ public sealed class BackupChainTests
     }
 
     [Theory]
-    [InlineData(3, 0)]
-    [InlineData(2, 1)]
-    [InlineData(1, 1)]
-    public void The_backups_of_a_removed_member_keep_changes_only_until_others_replace_them(int keepCount, int obsoletePieces)
+    [InlineData("gone-20300101", 3, false)]
+    [InlineData("gone-20300101", 2, true)]
+    [InlineData("gone-20300101", 1, true)]
+    [InlineData("n1-20360101", 3, false)]
+    [InlineData("n1-20360101", 2, true)]
+    [InlineData("n1-20300101", 1, false)]
+    public void A_backup_that_is_never_pruned_keeps_changes_only_until_others_replace_it(string first, int keepCount, bool isReplaced)
     {
-        string[] backups = ["gone-20300101T000000Z.db", "n1-20300102T000000Z.db", "n1-20300103T000000Z.db"];
+        string[] backups = [$"{first}T000000Z.db", "n1-20300102T000000Z.db", "n1-20300103T000000Z.db"];
         ChainFile[] files = [Piece(0, 10), Piece(10, 20), .. backups.Select((name, number) => Base(10 * number) with { Backup = name })];
         var chain = new BackupChain(files, backups.ToHashSet());
-        Assert.Equal(files[..obsoletePieces], chain.FindObsolete(DateTimeOffset.UnixEpoch, chain.FindFirstCountingBase(["n1", "n2"], keepCount)));
+        ChainFile[] obsolete = [.. chain.FindObsolete(DateTimeOffset.UnixEpoch, chain.FindFirstCountingBase(["n1", "n2"], keepCount))];
+        ChainFile[] expected = isReplaced ? [files[2], files[0]] : [];
+        Assert.Equal(expected, obsolete);
+        Assert.Single(new BackupChain([.. files.Except(obsolete)], backups.ToHashSet()).Periods);
     }
 
     [Fact]

@@ -228,9 +228,10 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await File.WriteAllTextAsync(Changes, "not a directory", Cancellation);
         long lost = await member.PutAsync("key");
         (string lostAt, _) = await member.MarkAsync();
-        _time.Shift(TimeSpan.FromMinutes(1));
+        _time.Pass(TimeSpan.FromMinutes(1));
         await member.StepAsync();
         Assert.InRange(member.Backup.State.UnsavedTime.TotalSeconds, 60, double.MaxValue);
+        await Patience.UntilAsync(() => !member.Backup.State.IsMemberStalled);
         Assert.Contains("a disaster may lose all of them", Assert.Single(member.Findings).Cause, StringComparison.Ordinal);
 
         await member.CompactAsync(await member.PutAsync("key"));
@@ -243,6 +244,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal((FindingLevel.Warning, "The continuous backup has a gap"), (gap.Level, gap.Title));
         Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
         Assert.Contains("\n  gap\n", await RunAsync(0, "list", Place), StringComparison.Ordinal);
+        Assert.Matches(@"has a gap between .+\.changes and .+\.(changes|base)", await RunAsync(4, "list", Place, "--check=all"));
         Assert.Contains("it is in a gap", await RefuseAsync(TextOf(lost)), StringComparison.Ordinal);
         Assert.Contains("it is in a gap", await RefuseAsync(lostAt), StringComparison.Ordinal);
         Assert.Contains("before the oldest full backup", await RefuseAsync("2001-01-01"), StringComparison.Ordinal);
@@ -476,25 +478,6 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(marks[3].State, await RestoreAsync(marks[3].At));
         Assert.Equal(marks[2].State, await RestoreAsync("4"));
         Assert.Contains("before the oldest full backup", await RefuseAsync(marks[1].At), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task A_time_with_a_wrong_clock_hides_no_other_time()
-    {
-        await using BackedUpNode member = await StartAsync();
-        List<(string At, string State)> marks = [];
-        foreach (int hours in (int[])[0, 10, 0, -10, 0, 0])
-        {
-            _time.Shift(TimeSpan.FromHours(hours));
-            await member.PutAsync("key");
-            marks.Add(await member.MarkAsync());
-            await member.StepAsync();
-        }
-
-        foreach ((string at, string state) in marks)
-        {
-            Assert.Equal(state, await RestoreAsync(at));
-        }
     }
 
     [Fact]

@@ -82,15 +82,15 @@ internal sealed class BackupChain
     }
 
     /// <summary>
-    /// The full backups of a removed member are never pruned, and would keep all later changes for ever. Returns the number of the oldest
-    /// base that still counts: they count until the present members have as many backups as they keep.
+    /// The full backups of a removed member, and those with a date in the future, are never pruned, and would keep all later changes for
+    /// ever. Returns the number of the oldest base that still counts: they count until the present members have as many backups as they keep.
     /// </summary>
     public int FindFirstCountingBase(IEnumerable<string> memberNames, int keepCount)
     {
         int[] oldestOfMembers =
         [
             .. memberNames.Select(name => BackupName.PrefixesOf(name, memberNames))
-                .Select(prefixes => Array.FindIndex(_bases, file => BackupName.TimeOfOwn(file.Backup!, prefixes) is not null))
+                .Select(prefixes => FindOldestBaseOf(prefixes, keepCount))
                 .Where(number => number >= 0),
         ];
         return oldestOfMembers.Length == 0 ? 0 : (int)Math.Clamp(_bases.Length - ((long)keepCount * oldestOfMembers.Length), 0, oldestOfMembers.Min());
@@ -119,12 +119,25 @@ internal sealed class BackupChain
             }
         }
 
-        return obsolete;
+        // A base that no kept piece continues would look like a gap. It is deleted first, and its full backup stays.
+        ulong firstIndex = _pieces.Except(obsolete).Select(piece => piece.From.Index).Append(_bases[firstBase].To.Index).Min();
+        return [.. _bases.Where(file => file.To.Index < firstIndex), .. obsolete];
     }
 
     /// <summary>Orders chains by the time of their last change. A time in the future counts as the oldest, unless all are.</summary>
     public static IEnumerable<BackupChain> NewestFirst(IEnumerable<BackupChain> chains, DateTimeOffset now) =>
         chains.OrderBy(chain => WallClock.IsInFuture(chain.End.Time, now)).ThenByDescending(chain => chain.End.TimeMs);
+
+    /// <summary>
+    /// The number of a member's oldest base; -1 for none. A base is skipped if the member has since taken as many backups as it keeps,
+    /// all with earlier dates. This asks no clock, since that of the pruning member may be the wrong one.
+    /// </summary>
+    private int FindOldestBaseOf(string[] prefixes, int keepCount)
+    {
+        DateTimeOffset?[] dates = Array.ConvertAll(_bases, file => BackupName.TimeOfOwn(file.Backup!, prefixes));
+        return Enumerable.Range(0, dates.Length).FirstOrDefault(
+            number => dates[number] is { } date && dates.Skip(number + 1).Count(later => later < date) < keepCount, -1);
+    }
 
     private static List<CoveredPeriod> FindPeriods(ChainFile[] allBases, ChainFile[] pieces)
     {
@@ -197,9 +210,6 @@ internal sealed record CoveredPeriod(IReadOnlyList<ChainFile> Bases, IReadOnlyLi
 
         return low < Pieces.Count && Pieces[low].From.Index <= index ? Pieces[low] : null;
     }
-
-    /// <summary>Whether the clock was set back in this period, so that a time may occur twice.</summary>
-    public bool HasClockStep => Pieces.Any(piece => piece.HasClockStep);
 }
 
 /// <summary>The states between two positions were not saved.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Backups.Chains;
 
@@ -34,9 +33,6 @@ internal sealed record ChainFile(ulong Chain, BackupPosition From, BackupPositio
         $"{Chain:x16}_{From.Index:D12}_{To.Index:D12}_{From.Revision}_{To.Revision}_{Format(From)}_{Format(To)}_{Writer:x}"
         + (Backup is null ? PieceSuffix : $"_{Backup}{BaseSuffix}")
         + (IsEncrypted ? EncryptedSuffix : "");
-
-    /// <summary>Whether the clock was set back during this piece, by more than the clocks of two members may differ.</summary>
-    public bool HasClockStep => WallClock.IsInFuture(From.Time, To.Time);
 
     /// <summary>Returns null for the name of any other file.</summary>
     public static ChainFile? Parse(string name)
