@@ -66,6 +66,9 @@ internal sealed class DrillWorld : JoinWorld
 
     public Bucket Bucket { get; } = new();
 
+    /// <summary>A pod whose calls to the bucket fail.</summary>
+    public Pod? CutFromBucket { get; set; }
+
     public IReadOnlyList<Pod> Production { get; }
 
     public Pod Clone => Pods[Size];
@@ -160,7 +163,9 @@ internal sealed class DrillWorld : JoinWorld
         NodeRuntime node = life.Runtime;
         MemberTime time = pod.Host.Time;
         var settings = new BackupSettings(NameOf(pod), new BackupPace(Backups.Interval, null), Backups.IsContinuous, Backups.KeepCount);
-        var place = new SimulatedPlace(Bucket, time, maxMs => Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, maxMs)), time));
+        var place = new SimulatedPlace(Bucket, time, maxMs => pod == CutFromBucket
+            ? Task.FromException(new IOException("the bucket cannot be reached"))
+            : Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, maxMs)), time));
         BackupJobs backups = _backups[pod.Host] = new BackupJobs(
             Plant.SettingsOf(settings),
             place,

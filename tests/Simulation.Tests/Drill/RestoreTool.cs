@@ -55,6 +55,10 @@ internal sealed class RestoreTool(DrillWorld world)
 
     public PlaceListing List() => PlaceListing.ReadAsync(Place, _time.GetUtcNow(), CancellationToken.None).GetAwaiter().GetResult();
 
+    /// <summary>Runs 'snapshot list --check all'.</summary>
+    public ChainReport CheckAll() => new ChainCheck(new ChainStore(Place), key: null, Timeout.InfiniteTimeSpan)
+        .RunAsync(() => Task.FromResult(List()), CancellationToken.None).GetAwaiter().GetResult();
+
     /// <summary>The commands that a refusal of 'latest' prints.</summary>
     public RestoreCall[] ReadChoices() => ReadKeys(RestoreCall.Latest) is null
         ? [.. LastRefusal.Split("\n  --chain ").Skip(1).Select(flags => RestoreCall.Parse($"place --chain {flags}"))]
