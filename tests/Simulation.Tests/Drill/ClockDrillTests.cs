@@ -50,6 +50,7 @@ public sealed class ClockDrillTests(ITestOutputHelper output)
         new BackupEpisodes(world, checks, steps, tool).Adopt();
         steps.Heal();
         steps.Wait(10, 20);
+        bool needsChain = tool.List().Chains.Count > 1;
         foreach (Action episode in episodes)
         {
             world.Trace.Add("begins an episode", 0, text: episode.Method.Name);
@@ -62,7 +63,7 @@ public sealed class ClockDrillTests(ITestOutputHelper output)
         // With daily backups, a life ends before anything is due to be pruned.
         if (world.Backups.Interval < TimeSpan.FromDays(1))
         {
-            clocks.CheckPruning();
+            clocks.CheckPruning(needsChain);
         }
     }
 

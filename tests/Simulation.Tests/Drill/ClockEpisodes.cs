@@ -86,13 +86,14 @@ internal sealed class ClockEpisodes(DrillWorld world, DrillChecks checks, DrillS
     }
 
     /// <summary>With right clocks again, all changes so far are pruned in their turn, and the check of all files passes.</summary>
-    public void CheckPruning()
+    /// <param name="needsChain">Whether several members have begun a chain at the bootstrap. The manual then asks for --chain.</param>
+    public void CheckPruning(bool needsChain)
     {
         CorrectClocks();
         long revision = Leader.State.Kv.CurrentRevision;
         string[] ofRemoved = [.. tool.List().Backups.Where(IsOfRemovedMember)];
-        bool IsPruned() => tool.List().Chains.MaxBy(chain => chain.End.Index)!.Files
-            .All(file => file.Backup is not null || file.To.Revision > revision);
+        BackupChain Current() => tool.List().Chains.MaxBy(chain => chain.End.Index)!;
+        bool IsPruned() => Current().Files.All(file => file.Backup is not null || file.To.Revision > revision);
         if (!steps.WaitUntil(IsPruned, seconds: 400))
         {
             DrillChecks.Fail("the backup location grows without bound");
@@ -104,9 +105,10 @@ internal sealed class ClockEpisodes(DrillWorld world, DrillChecks checks, DrillS
         }
 
         // A base may be saved a moment before the piece that leads to it.
-        if (!steps.WaitUntil(() => tool.CheckAll().Failure is null, seconds: 5))
+        string name = needsChain ? Current().Name : "";
+        if (!steps.WaitUntil(() => tool.CheckAll(name).Failure is null, seconds: 5))
         {
-            DrillChecks.Fail($"the check fails after a pruning: {tool.CheckAll().Failure}");
+            DrillChecks.Fail($"the check fails after a pruning: {tool.CheckAll(name).Failure}");
         }
 
         world.Checks.Count(Pruned);

@@ -56,8 +56,9 @@ internal sealed class RestoreTool(DrillWorld world)
     public PlaceListing List() => PlaceListing.ReadAsync(Place, _time.GetUtcNow(), CancellationToken.None).GetAwaiter().GetResult();
 
     /// <summary>Runs 'snapshot list --check all'.</summary>
-    public ChainReport CheckAll() => new ChainCheck(new ChainStore(Place), key: null, Timeout.InfiniteTimeSpan)
-        .RunAsync(() => Task.FromResult(List()), CancellationToken.None).GetAwaiter().GetResult();
+    public ChainReport CheckAll(string chain) =>
+        new ChainCheck(new ChainStore(Place), key: null, Timeout.InfiniteTimeSpan) { Chain = chain }
+            .RunAsync(() => Task.FromResult(List()), CancellationToken.None).GetAwaiter().GetResult();
 
     /// <summary>The commands that a refusal of 'latest' prints.</summary>
     public RestoreCall[] ReadChoices() => ReadKeys(RestoreCall.Latest) is null

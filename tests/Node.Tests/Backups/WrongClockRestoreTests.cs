@@ -1,9 +1,11 @@
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Node.Tests.Backups;
+using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Membership;
 using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 
-namespace WebEtcd.Node.Tests.Restores;
+namespace WebEtcd.Node.Tests.Backups;
 
 /// <summary>A whole member saves its changes with a wrong clock, and the command restores a time.</summary>
 public sealed class WrongClockRestoreTests : IDisposable
@@ -71,6 +73,13 @@ public sealed class WrongClockRestoreTests : IDisposable
     public async Task A_backup_from_the_future_stays_but_keeps_no_changes_and_is_not_called_newer()
     {
         await using BackedUpNode member = await StartMemberAsync("--backup-keep=1");
+        var announcement = new ClusterMemberAttrSetRequest
+        {
+            MemberID = member.Node.Runtime.Headers.MemberId,
+            MemberAttributes = new() { Name = "default" },
+        };
+        await member.Node.Get<Proposer>().ProposeAsNodeAsync<EmptyResponse>(
+            new() { ClusterMemberAttrSet = announcement }, TestContext.Current.CancellationToken);
         string future = "";
         foreach (int hours in (int[])[10, -10, 0])
         {
