@@ -80,7 +80,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     private ChainReport Report(PlaceListing place, ChainVerdict verdict, LatestChoice latest)
     {
         IReadOnlyList<BackupChain> chains = verdict.Chains;
-        string? obstacle = FindObstacle(latest);
+        string? obstacle = FindObstacle(verdict, latest);
         List<string> lines = [$"--at latest: {obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files are intact"}"];
         if (latest.Outcome == LatestOutcome.Unclear)
         {
@@ -114,11 +114,11 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     }
 
     /// <summary>Why <c>--at latest</c> fails or may fail; null if it works.</summary>
-    private string? FindObstacle(LatestChoice latest) => latest.Outcome switch
+    private string? FindObstacle(ChainVerdict verdict, LatestChoice latest) => latest.Outcome switch
     {
         LatestOutcome.Unclear => "needs --chain, since several clusters have saved changes here",
         LatestOutcome.Incomplete => "fails, since a file is missing",
-        LatestOutcome.Forked => $"fails, since {ChainLink.ExplainFork(latest.Chain.FindFileBeyondEnd()!, latest.Chain.EndFile, store)}",
+        LatestOutcome.Forked => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",
         _ when FilesOfEnd(latest.Chain).Any(file => _files.ProblemOf(file) is not null) => "fails, since a file cannot be used",
         _ when !FilesOfEnd(latest.Chain).All(_files.IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
         _ => null,
@@ -157,9 +157,20 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         }
 
         string? failure = problems.Length > 0 ? $"files of chain {chain.Name} are damaged, or of another timeline"
-            : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? $"chain {chain.Name} has a gap"
+            : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? DescribeGap(chain, periods)
             : uncheckedCount > 0 ? notChecked
             : null;
         return new ChainReport(string.Join('\n', lines), periods.Count > 0, failure);
+    }
+
+    /// <summary>Names the files on both sides of the first gap.</summary>
+    private string DescribeGap(BackupChain chain, IReadOnlyList<CoveredPeriod> periods)
+    {
+        ChainFile? before = periods.Count > 0 ? periods[0].LastFile : null;
+        ChainFile after = chain.Files.Where(file => before is null || file.To.Index > before.To.Index).MinBy(file => file.From.Index)
+            ?? chain.Last;
+        return before is null
+            ? $"chain {chain.Name} has a gap: there is no full backup for {store.AddressOf(after)}"
+            : $"chain {chain.Name} has a gap between {store.AddressOf(before)} and {store.AddressOf(after)}";
     }
 }

@@ -48,9 +48,10 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 IReadOnlyList<BackupChain> chains = content.FindChains(request.Chain, place.Address);
                 if (!moment.IsLatest)
                 {
-                    var finder = new RestorePointFinder(_store, key, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
+                    var finder = new RestorePointFinder(
+                        _store, key, Rules, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
                     RestorePlan plan = await finder.PlanAsync(content, chains, moment, cancellation);
-                    return await RestoreAsync(content, plan, moment.TimeMs ?? 0, request, target, cancellation);
+                    return await RestoreAsync(content, plan, timeMs: 0, request, target, cancellation);
                 }
 
                 ChainVerdict verdict = await content.CompareAsync(place, key, chains, cancellation);
@@ -137,7 +138,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 throw new IOException(
                     $"Cannot restore the latest state. Give an earlier time or revision with --at{orChain}. The place covers:\n{list}{choices}");
             case LatestOutcome.Forked:
-                throw new IOException($"Cannot tell which state is the latest. {ChainLink.ExplainFork(chain.FindFileBeyondEnd()!, chain.EndFile, _store)}");
+                throw new IOException($"Cannot tell which state is the latest. {ChoiceText.Explain(verdict.Fork!, _store)}");
             case LatestOutcome.Successor:
                 remark($"Chain {chain.Name} is used, since it succeeds the others that can be restored; --chain chooses another:\n{list}");
                 break;
