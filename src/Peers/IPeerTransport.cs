@@ -30,6 +30,12 @@ internal interface IPeerTransport : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The call was cancelled.</exception>
     Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation);
 
+    /// <summary>
+    /// Discards the raft messages that have not left this machine, also those in the send buffers of the system.
+    /// Their connections are reset and dialled again. Raft thread only.
+    /// </summary>
+    void DiscardUnsent(string reason);
+
     bool IsConnected(ulong memberId);
 
     IReadOnlyList<PeerLinkView> Links { get; }

@@ -49,6 +49,24 @@ public sealed class BypassTests
     }
 
     [Fact]
+    public async Task A_discarded_backlog_never_arrives_and_later_messages_do()
+    {
+        var streams = new RationedStreams();
+        await using var a = new TestPeer(1, Patient);
+        await using var b = new TestPeer(2, Patient, streams);
+        await TestPeer.ConnectAsync(a, b);
+        await a.Handler.NextConnectedAsync();
+        streams.Restrict();
+        a.Transport.Send([a.Append(2, 1, new byte[ValueBytes]), a.Append(2, 2, [1])]);
+
+        a.Transport.DiscardUnsent("a test");
+        streams.Allow(2L * ValueBytes);
+        await a.Handler.NextConnectedAsync();
+        a.Transport.Send([Small(MessageType.TimeoutNow)]);
+        Assert.Equal(MessageType.TimeoutNow, (await b.Handler.NextMessageAsync()).Type);
+    }
+
+    [Fact]
     public async Task No_heartbeat_overtakes_a_value_that_does_not_arrive()
     {
         var streams = new RationedStreams();

@@ -38,6 +38,7 @@ internal static class ElectionCauses
             ElectionCause.Handover => $"{name} handed leadership over",
             ElectionCause.SlowDisk => $"the disk of {name} was slow",
             ElectionCause.Distance => $"{name} was far from the other voters",
+            ElectionCause.Resigned => $"{name} did not commit in time and resigned",
             ElectionCause.LeaderRemoved => $"{name} was removed",
             ElectionCause.QuorumLost => $"{name} lost contact with a quorum",
             _ => "",
@@ -65,6 +66,11 @@ internal static class ElectionCauses
             return WasDecided(ClusterEventKind.SlowDiskHandover) ? ElectionCause.SlowDisk
                 : WasDecided(ClusterEventKind.DistanceHandover) ? ElectionCause.Distance
                 : ElectionCause.Handover;
+        }
+
+        if (Array.Exists(own, item => item.Kind == ClusterEventKind.Resigned && item.Term == before.Term && item.At <= until))
+        {
+            return ElectionCause.Resigned;
         }
 
         if (isRemoved || stepDown?.Reason == ClusterEventReason.Removed)

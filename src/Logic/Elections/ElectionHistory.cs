@@ -133,6 +133,9 @@ public enum ElectionCause
 
     /// <summary>The leader handed over because another voter was much nearer to a quorum.</summary>
     Distance,
+
+    /// <summary>The leader stepped down because it did not commit in time.</summary>
+    Resigned,
 }
 
 /// <summary>How an election ended.</summary>

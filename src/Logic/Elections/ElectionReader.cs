@@ -35,7 +35,7 @@ internal static class ElectionReader
     }
 
     private static bool IsElectionStep(ClusterEvent item) => item.Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted
-        or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover;
+        or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover or ClusterEventKind.Resigned;
 
     private static bool BelongsToGroup(List<ClusterEvent> group, ClusterEvent item)
     {

@@ -26,6 +26,9 @@ internal sealed class ConsensusState
     private bool _isDiverged;
     private volatile Pulse _pulse;
     private volatile SlowLeaderView? _slowLeader;
+    private volatile LateCommitsView? _lateCommits;
+    private volatile ResignationView? _resignation;
+    private long _commitDelayTicks;
     private RaftStatus? _status;
 
     public ulong Term { get => Volatile.Read(ref _term); set => Volatile.Write(ref _term, value); }
@@ -74,6 +77,19 @@ internal sealed class ConsensusState
 
     /// <summary>Set by the monitor that hands leadership over.</summary>
     public SlowLeaderView? SlowLeader { get => _slowLeader; set => _slowLeader = value; }
+
+    /// <summary>Set by the monitor that hands leadership over.</summary>
+    public LateCommitsView? LateCommits { get => _lateCommits; set => _lateCommits = value; }
+
+    /// <inheritdoc cref="RaftView.Resignation"/>
+    public ResignationView? Resignation { get => _resignation; set => _resignation = value; }
+
+    /// <summary>How long the oldest uncommitted entry of this leader had waited at the last tick.</summary>
+    public TimeSpan CommitDelay
+    {
+        get => new(Volatile.Read(ref _commitDelayTicks));
+        set => Volatile.Write(ref _commitDelayTicks, value.Ticks);
+    }
 
     /// <summary>Raft's full state at the last tick, for metrics and the dashboard; null before the first tick.</summary>
     public RaftStatus? Status { get => Volatile.Read(ref _status); set => Volatile.Write(ref _status, value); }

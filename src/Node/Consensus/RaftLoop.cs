@@ -20,6 +20,7 @@ internal sealed class RaftLoop
     private readonly DeferredCommitMessages _commitMessages;
     private readonly Divergence _divergence;
     private readonly TermMarks _marks;
+    private readonly Resignation _resignation;
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
     private readonly Action<long> _onTick;
@@ -38,12 +39,14 @@ internal sealed class RaftLoop
         WaitingProposals waitingProposals,
         Divergence divergence,
         TermMarks marks,
+        Resignation resignation,
         MonotonicClock clock,
         long tickMs,
         Action<long> onTick)
     {
         _divergence = divergence;
         _marks = marks;
+        _resignation = resignation;
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
         _node = node;
@@ -257,7 +260,7 @@ internal sealed class RaftLoop
         _nextTickMs += dueTicks * _tickMs;
         for (long i = 0; i < Math.Min(dueTicks, MaxTicksAtOnce); i++)
         {
-            _node.Tick();
+            _resignation.Tick(_node);
         }
 
         _waitingProposals.Prune();

@@ -67,7 +67,8 @@ internal sealed record ConsensusParts(
     ApplyLoop Apply,
     ConfChangeApplier ConfChanges,
     LogTimes Times,
-    Divergence Divergence);
+    Divergence Divergence,
+    Resignation Resignation);
 
 /// <summary>The connections to other members, and the parts that handle their messages, calls and snapshots.</summary>
 internal sealed record PeerParts(
@@ -252,7 +253,8 @@ internal sealed class NodeRuntime : IDisposable
             ResponseMeter = new WriteResponseMeter(memory),
         };
         var compaction = new CompactionWorker(machine, meters, clock.Time, failStop);
-        var checkpointer = new CheckpointScheduler(storage, machine, log, inbox, compaction, clock, failStop.Trip);
+        var holds = new CatchUpHolds();
+        var checkpointer = new CheckpointScheduler(storage, machine, log, holds, inbox, compaction, clock, failStop.Trip);
         var capture = new StateCapture(machine);
         var quotaWarning = new QuotaWarning(machine, events);
         var alarmNotices = new AlarmNotices(machine, state, events, identity.MemberId);
@@ -331,7 +333,10 @@ internal sealed class NodeRuntime : IDisposable
         var processor = new ReadyProcessor(
             writer, environment.LogRules, log, logTrimmer, apply, confChanges, reads, tracker, state,
             leaseLeadership, transport, commitMessages, snapshotInstaller, marks, times);
-        var trace = new RaftEvents(events, new RaftEventText(identity.MemberId, memberNames.Of), options.Raft.HeartbeatIntervalMs, clock.Time);
+        var resignation = new Resignation(state, transport, clock, options.Raft);
+        var commitDelay = new CommitDelayMeter(options.Raft.HeartbeatIntervalMs);
+        var eventText = new RaftEventText(identity.MemberId, memberNames.Of) { HasResignedIn = term => state.Resignation?.Term == term };
+        var trace = new RaftEvents(events, eventText, options.Raft.HeartbeatIntervalMs, clock.Time);
         peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));
         void OnTick(long dueTicks)
@@ -343,14 +348,17 @@ internal sealed class NodeRuntime : IDisposable
             }
 
             RaftStatus status = raft.Status();
+            state.CommitDelay = commitDelay.OnTick(status);
             state.Status = status;
+            holds.Observe(status, clock.NowMs);
             logTrimmer.DropReplicated(status);
             logTrimmer.DropBeyondShare(state.AppliedIndex);
             apply.RunIfIdle(RunBetweenBatches);
         }
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
-        var loop = new RaftLoop(raft, processor, commitMessages, waitingProposals, divergence, marks, clock, options.Raft.HeartbeatIntervalMs, OnTick);
+        var loop = new RaftLoop(
+            raft, processor, commitMessages, waitingProposals, divergence, marks, resignation, clock, options.Raft.HeartbeatIntervalMs, OnTick);
         apply.TermBegan = term => inbox.Post(_ => loop.OnTermBegan(term));
         var driver = new RaftDriver(
             loop, writer, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
@@ -359,7 +367,8 @@ internal sealed class NodeRuntime : IDisposable
         {
             Identity = identity,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
-            Consensus = new ConsensusParts(state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence),
+            Consensus = new ConsensusParts(
+                state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation),
             Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller),
             Clock = clock,
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),

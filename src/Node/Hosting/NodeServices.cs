@@ -424,6 +424,8 @@ internal static partial class NodeServices
         services.AddHostedService<LeaseCheckpointer>();
         services.AddSingleton(p => new LeaderHandover(
             new HandoverRules(options.Raft.SlowDiskHandover),
+            new ResignationRules(),
+            p.GetRequiredService<NodeRuntime>().Consensus.Resignation,
             p.GetRequiredService<ConsensusState>(),
             p.GetRequiredService<DriverInbox>(),
             p.GetRequiredService<MonotonicClock>(),

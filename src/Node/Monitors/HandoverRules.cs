@@ -61,7 +61,7 @@ internal class HandoverRules(bool isOn)
             return new HandoverDecision(memory, Handover: null, FindLatePings(facts));
         }
 
-        Gap? usable = Array.Find(gaps, gap => HasAllEntries(facts, gap.Voter.MemberId) && HasSoundDisk(gap.Voter));
+        Gap? usable = Array.Find(gaps, gap => CanTakeOver(facts, gap.Voter.MemberId) && HasSoundDisk(gap.Voter));
         SlowLeaderState state = StateOf(memory, facts, hasSuccessor: usable is not null);
         if (state == SlowLeaderState.Waiting && mayBegin && facts.NowMs - memory.DistantSinceMs >= MinSlowMs && usable is not null)
         {
@@ -82,7 +82,8 @@ internal class HandoverRules(bool isOn)
     public IReadOnlyList<ulong> FindNearVoters(HandoverFacts facts)
     {
         var distances = new VoterDistances(facts, VotersOf(facts), link => link.MinRoundTrip);
-        return AsNearAsAny(distances.Followers.Where(voter => HasAllEntries(facts, voter)), distances);
+        ulong[] near = AsNearAsAny(distances.Followers.Where(voter => CanTakeOver(facts, voter)), distances);
+        return Array.FindAll(near, voter => !ResignationRules.HasResigned(facts, voter));
     }
 
     protected virtual IEnumerable<ulong> VotersOf(HandoverFacts facts) => facts.Raft.Progress.Where(member => !member.IsLearner).Select(member => member.Id);
@@ -117,6 +118,9 @@ internal class HandoverRules(bool isOn)
         distances.LatestOfLeader() is { } own && distances.Followers.All(voter => !IsFarFaster(distances.AtLeast(voter), own));
 
     private static bool IsFarFaster(TimeSpan other, TimeSpan own) => own >= Slow && other * MinSpeedup <= own;
+
+    private static bool CanTakeOver(HandoverFacts facts, ulong voter) =>
+        HasAllEntries(facts, voter) && !ResignationRules.HasResigned(facts, voter);
 
     private static bool HasAllEntries(HandoverFacts facts, ulong voter) => facts.Raft.Progress.Any(member =>
         member.Id == voter && member is { RecentActive: true, State: ProgressState.Replicate } && member.Match >= facts.Raft.HardState.Commit);
@@ -175,11 +179,23 @@ internal class HandoverRules(bool isOn)
     {
         TimeSpan own = facts.Own.Storage.RecentSyncLatency.P50;
         MemberView[] faster = [.. facts.Others
-            .Where(member => member.Reachable && distances.Followers.Contains(member.MemberId) && HasAllEntries(facts, member.MemberId))
-            .Where(member => TypicalSync(member) is { } sync && sync < Slow && IsFarFaster(sync, own) && IsFarFaster(member.Storage.RunningSync, own))];
+            .Where(member => member.Reachable && distances.Followers.Contains(member.MemberId) && CanTakeOver(facts, member.MemberId))
+            .Where(member => TypicalSync(member) is { } sync && sync < Slow && IsFarFaster(sync, own) && IsFarFaster(member.Storage.RunningSync, own))
+            .Where(member => !WouldCommitSlower(facts, distances, member.MemberId))];
         ulong[] near = AsNearAsAny(faster.Select(member => member.MemberId), distances);
         MemberView? successor = faster.OrderByDescending(member => near.Contains(member.MemberId)).ThenBy(TypicalSync).FirstOrDefault();
         return successor is null ? null : new Handover(HandoverCause.SlowDisk, successor, own, TypicalSync(successor)!.Value);
+    }
+
+    /// <summary>
+    /// The quorum of a successor may need a slow disk too, and the way to it besides. Unknown figures prevent no handover.
+    /// Nor does the estimate hold for a leader that waits for its own disk.
+    /// </summary>
+    private static bool WouldCommitSlower(HandoverFacts facts, VoterDistances distances, ulong successor)
+    {
+        TimeSpan? SyncOf(ulong voter) => facts.FindView(voter) is { } view ? TypicalSync(view) : null;
+        return !facts.Own.Raft.IsHeldByDisk
+            && distances.CommitTime(successor, SyncOf) > distances.CommitTime(facts.Raft.Id, SyncOf) + SameDistance;
     }
 
     /// <summary>The lack of a successor comes first, because the other states advise a move to the near voter.</summary>
@@ -208,6 +224,8 @@ internal class HandoverRules(bool isOn)
 internal sealed record HandoverFacts(long NowMs, RaftStatus Raft, bool IsByTransfer, MemberView Own, IReadOnlyList<MemberView> Others)
 {
     public ulong Term => Raft.HardState.Term;
+
+    public MemberView? FindView(ulong member) => member == Raft.Id ? Own : Others.FirstOrDefault(view => view.MemberId == member);
 }
 
 /// <summary>What a member keeps from one decision to the next. It ends with the process.</summary>

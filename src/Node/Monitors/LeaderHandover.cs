@@ -6,11 +6,15 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Monitors;
 
-/// <summary>Hands leadership over when <see cref="HandoverRules"/> say so, and publishes why a slow leader stays.</summary>
+/// <summary>
+/// Gives leadership up when <see cref="HandoverRules"/> or <see cref="ResignationRules"/> say so, and publishes why a slow leader stays.
+/// </summary>
 /// <param name="getOwnView">Returns the current view of this member.</param>
 /// <param name="findView">Returns the last view of another member; null if that member has sent no view.</param>
 internal sealed class LeaderHandover(
     HandoverRules rules,
+    ResignationRules resignationRules,
+    Resignation resignation,
     ConsensusState state,
     DriverInbox inbox,
     MonotonicClock clock,
@@ -40,6 +44,16 @@ internal sealed class LeaderHandover(
         if (Observe() is not { } facts)
         {
             state.SlowLeader = null;
+            state.LateCommits = null;
+            return;
+        }
+
+        TimeSpan delay = state.CommitDelay;
+        LateCommitsState? late = resignationRules.Decide(facts, delay, resignation.ElectionTimeout);
+        state.LateCommits = late is null ? null : new LateCommitsView { State = late.Value, Delay = delay };
+        if (late == LateCommitsState.Resigning)
+        {
+            inbox.Post(node => Resign(node, facts, delay));
             return;
         }
 
@@ -62,6 +76,18 @@ internal sealed class LeaderHandover(
                 node.TransferLeader(successorId);
             }
         });
+    }
+
+    private void Resign(RaftNode node, HandoverFacts facts, TimeSpan delay)
+    {
+        // The raft thread may have waited since the decision.
+        bool isSameLeader = node.SoftState.Role == RaftRole.Leader && node.HardState.Term == facts.Term;
+        if (isSameLeader && !node.IsSoleVoter && node.HardState.Commit < facts.Raft.LastIndex)
+        {
+            string reason = $"an entry has waited {Units.Seconds(delay)} for a quorum";
+            events.Add(ClusterEventKind.Resigned, $"{facts.Own.NameOrId()} resigns because it does not commit in time: {reason}");
+            resignation.Resign(node, delay);
+        }
     }
 
     private static string Describe(Handover handover, string leader)

@@ -44,15 +44,24 @@ internal sealed class VoterDistances
     public TimeSpan AtLeast(ulong voter) => ToQuorum(voter, other => ProvenBetween(voter, other) ?? TimeSpan.Zero) ?? TimeSpan.Zero;
 
     /// <summary>By any pings of either direction; null if these reach no quorum.</summary>
-    public TimeSpan? AtMost(ulong voter) => ToQuorum(voter, other => Faster(FindLink(voter, other), FindLink(other, voter)));
+    public TimeSpan? AtMost(ulong voter) => ToQuorum(voter, other => Between(voter, other));
+
+    /// <summary>The time until a quorum has synced and confirmed an entry of this voter; null if too few figures are known.</summary>
+    public TimeSpan? CommitTime(ulong voter, Func<ulong, TimeSpan?> syncOf) =>
+        UntilQuorum(other => (other == voter ? TimeSpan.Zero : Between(voter, other)) + syncOf(other));
 
     /// <param name="roundTripTo">Returns null for a voter that does not count.</param>
-    private TimeSpan? ToQuorum(ulong voter, Func<ulong, TimeSpan?> roundTripTo)
+    private TimeSpan? ToQuorum(ulong voter, Func<ulong, TimeSpan?> roundTripTo) =>
+        UntilQuorum(other => other == voter ? TimeSpan.Zero : roundTripTo(other));
+
+    private TimeSpan? UntilQuorum(Func<ulong, TimeSpan?> timeOf)
     {
-        TimeSpan[] sorted = [.. _voters.Select(other => other == voter ? TimeSpan.Zero : roundTripTo(other)).OfType<TimeSpan>().Order()];
+        TimeSpan[] sorted = [.. _voters.Select(timeOf).OfType<TimeSpan>().Order()];
         int quorum = (_voters.Length / 2) + 1;
         return sorted.Length >= quorum ? sorted[quorum - 1] : null;
     }
+
+    private TimeSpan? Between(ulong one, ulong other) => Faster(FindLink(one, other), FindLink(other, one));
 
     private TimeSpan? ProvenBetween(ulong one, ulong other) =>
         FindLink(one, other) is { Pings: >= LinkView.PingWindow } there && FindLink(other, one) is { Pings: >= LinkView.PingWindow } back

@@ -26,7 +26,7 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     {
         DateTimeOffset now = time.GetUtcNow();
         Ring.Add(sequence => draft with { Sequence = sequence, MemberId = memberId, At = now, Epoch = Epoch });
-        if (draft.Kind is ClusterEventKind.QuotaNearlyFull or ClusterEventKind.DamageFound)
+        if (draft.Kind is ClusterEventKind.QuotaNearlyFull or ClusterEventKind.DamageFound or ClusterEventKind.Resigned)
         {
             LogWarningEvent(draft.Kind, draft.Text);
         }

@@ -204,6 +204,8 @@ internal static class RaftSampler
             IsSilencedByDisk = consensus.DiskHold.IsSilent,
             Progress = role == RaftRole.Leader && status is not null ? [.. status.Progress.Where(item => item.Id != status.Id).Select(item => Of(item, links))] : [],
             SlowLeader = role == RaftRole.Leader ? consensus.SlowLeader : null,
+            LateCommits = role == RaftRole.Leader ? consensus.LateCommits : null,
+            Resignation = consensus.Resignation,
             VotedFor = status?.HardState.Vote ?? 0,
             TransferTo = role == RaftRole.Leader ? status?.LeadTransferee ?? 0 : 0,
             VotesGranted = status?.Votes.Count(vote => vote.Value) ?? 0,

@@ -15,12 +15,12 @@ internal sealed class CheckpointScheduler(
     NodeStorage storage,
     EtcdStateMachine stateMachine,
     MemoryLogStorage log,
+    CatchUpHolds holds,
     DriverInbox inbox,
     CompactionWorker compaction,
     MonotonicClock clock,
     Action<Exception> onFailure)
 {
-    private readonly SnapshotHolds _holds = new();
     private Task _currentCheckpoint = Task.CompletedTask;
 
     /// <summary>Starts a checkpoint if it is due and no other checkpoint is running. Only the thread that applies entries may call this method.</summary>
@@ -75,7 +75,7 @@ internal sealed class CheckpointScheduler(
     private void DropOldEntries(RaftNode node, ulong checkpointIndex, ConfState members)
     {
         // A snapshot from the leader may have replaced the log meanwhile, so the indexes are compared with the log below.
-        ulong firstToKeep = _holds.FirstToKeep(node.Status(), storage.LogFirstIndex, clock.NowMs);
+        ulong firstToKeep = holds.FirstToKeep(node.Status(), storage.LogFirstIndex, clock.NowMs);
         if (checkpointIndex + 1 >= log.FirstIndex && checkpointIndex <= log.LastIndex)
         {
             log.CreateSnapshot(checkpointIndex, members, ReadOnlyMemory<byte>.Empty);

@@ -75,6 +75,8 @@ internal sealed class PeerLink
 
     public void Flush() => _raft.Flush();
 
+    public void DiscardUnsent(string reason) => _raft.DiscardUnsent(reason);
+
     public Task<ReadOnlyMemory<byte>> CallAsync(PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
         _calls.CallAsync(method, request, cancellation);
 

@@ -124,6 +124,9 @@ internal sealed class PeerTransport : IPeerTransport
         ?? Task.FromException<ReadOnlyMemory<byte>>(new EtcdException(_stopTask is not null ? EtcdErrors.Stopped : EtcdErrors.TimeoutDueToConnectionLost));
 
     /// <inheritdoc />
+    public void DiscardUnsent(string reason) => Array.ForEach(_links, link => link.DiscardUnsent(reason));
+
+    /// <inheritdoc />
     public void SetBlocked(ulong memberId, bool inbound, bool outbound) => _context.Blocks.Set(memberId, inbound, outbound);
 
     /// <summary>Closes all connections and waits for running work, for about a second at most.</summary>

@@ -95,6 +95,8 @@ internal sealed class RaftSender
         }
     }
 
+    public void DiscardUnsent(string reason) => _stream?.DiscardUnsent(reason);
+
     public void Redial() => _queue.Redial();
 
     /// <summary>Called periodically: closes the connection if the peer does not respond.</summary>

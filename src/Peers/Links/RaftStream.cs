@@ -46,7 +46,7 @@ internal sealed class RaftStream
     }
 
     /// <summary>Whether a new message would wait behind many bytes, while these arrive.</summary>
-    public bool IsBypassed => _backlog.IsBypassed(_context.Clock.NowMs);
+    public bool IsBypassed => !_connection.IsClosed && _backlog.IsBypassed(_context.Clock.NowMs);
 
     /// <summary>Writes messages until the queue is closed.</summary>
     /// <exception cref="IOException">The connection is lost.</exception>
@@ -106,6 +106,12 @@ internal sealed class RaftStream
     }
 
     public void Abort(string reason) => _connection.Abort(reason);
+
+    public void DiscardUnsent(string reason)
+    {
+        _connection.Reset(reason);
+        _queue.Close(_connection);
+    }
 
     private void WriteBatch()
     {

@@ -36,6 +36,13 @@ internal sealed class PeerConnection(Socket socket, Stream stream, FrameReader r
         socket.Dispose();
     }
 
+    /// <summary>Like <see cref="Abort"/>, but the system discards the bytes that it has not sent yet.</summary>
+    public void Reset(string reason)
+    {
+        Interlocked.CompareExchange(ref _abortReason, reason, null);
+        socket.Close(timeout: 0);
+    }
+
     public void Dispose()
     {
         socket.Dispose();

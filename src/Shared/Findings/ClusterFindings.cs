@@ -21,6 +21,7 @@ public static class ClusterFindings
             .. MemberChecks.Of(view),
             .. ConnectionChecks.Of(view),
             .. SnapshotChecks.Of(view),
+            .. CommitChecks.Of(view),
             .. LagChecks.Of(view),
             .. MemberListChecks.Of(view),
             .. LabelChecks.Of(view),

@@ -9,7 +9,9 @@ internal static class LagChecks
     public static IEnumerable<Finding> Of(ClusterView view)
     {
         var seen = new ClusterEvidence(view);
-        if (seen.Claimant is not { } leader)
+
+        // If no quorum gets the entries in time, a lag is no evidence against one follower.
+        if (seen.Claimant is not { } leader || CommitChecks.FindLateLeader(view) is not null)
         {
             yield break;
         }

@@ -30,7 +30,7 @@ internal static class LeaderChecks
                 $" {name} stays because it has begun a handover for this reason within the last hour.",
                 $"Make {nearName} the leader. If {name} is not far away, look for a link that is overloaded."),
             SlowLeaderState.NoSuccessor => (
-                $" {name} stays because no near voter is known to have all committed entries and a sound disk.",
+                $" {name} stays because no near voter is known to have all committed entries, a sound disk and no recent resignation.",
                 $"Look at the disk and the WAL of {nearName} on the Storage page."),
             _ => ("", move),
         };

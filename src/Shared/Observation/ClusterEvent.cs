@@ -41,7 +41,8 @@ public sealed record ClusterEvent(long Sequence, ulong MemberId, DateTimeOffset 
     /// <summary>True for events that explain the history of terms, votes, leaders and available members.</summary>
     public bool IsElection => Kind is >= ClusterEventKind.CampaignStarted and <= ClusterEventKind.TransferAborted
         or ClusterEventKind.NodeStarted or ClusterEventKind.NodeStopping or ClusterEventKind.PeerUnreachable or ClusterEventKind.PeerReachable
-        or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover or ClusterEventKind.PeerEnded;
+        or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover or ClusterEventKind.PeerEnded
+        or ClusterEventKind.Resigned;
 
     public bool IsMembership =>
         Kind is ClusterEventKind.MemberAdded or ClusterEventKind.MemberRemoved or ClusterEventKind.MemberUpdated or ClusterEventKind.MemberPromoted;
@@ -147,6 +148,9 @@ public enum ClusterEventKind
 
     /// <summary>The member, a distant leader, transfers leadership to the other member, which is much nearer to a quorum.</summary>
     DistanceHandover,
+
+    /// <summary>The member, a leader that does not commit in time, steps down so that the others elect a successor.</summary>
+    Resigned,
 }
 
 /// <summary>

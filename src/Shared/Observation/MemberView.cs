@@ -214,6 +214,14 @@ public sealed record RaftView
     /// <summary>Null unless this member leads, and knows a voter that reaches a quorum far sooner.</summary>
     [FieldNumber(40)]
     public SlowLeaderView? SlowLeader { get; init; }
+
+    /// <summary>Null unless this member leads, and does not commit in time.</summary>
+    [FieldNumber(41)]
+    public LateCommitsView? LateCommits { get; init; }
+
+    /// <summary>Null unless this member has resigned as leader in the last ten minutes.</summary>
+    [FieldNumber(42)]
+    public ResignationView? Resignation { get; init; }
 }
 
 /// <summary>A leader's view of one member's log.</summary>

@@ -224,6 +224,26 @@ public sealed class HandoverRulesTests
     }
 
     [Fact]
+    public void A_slow_disk_is_not_left_for_slower_commits_unless_it_holds_the_leader()
+    {
+        SetBetween(1, 2, 1);
+        SetBetween(2, 3, 200);
+        SetSync(1, 70);
+        SetSync(2, 70);
+        Assert.Empty(SuccessorsIn(60));
+
+        _views[1] = _views[1] with { Raft = new RaftView { IsHeldByDisk = true } };
+        Assert.Equal([3UL], SuccessorsIn(1));
+    }
+
+    [Fact]
+    public void A_stopping_leader_does_not_prefer_a_voter_that_has_resigned()
+    {
+        _views[2] = _views[2] with { Raft = new RaftView { Resignation = new ResignationView() } };
+        Assert.Equal([3UL], _rules.FindNearVoters(Facts()));
+    }
+
+    [Fact]
     public void A_stopping_leader_prefers_a_near_voter_unless_that_is_behind()
     {
         SetBetween(1, 2, 1);

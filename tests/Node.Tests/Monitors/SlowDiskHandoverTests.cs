@@ -1,6 +1,8 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
@@ -21,8 +23,11 @@ public sealed class SlowDiskHandoverTests : IDisposable
 
     public SlowDiskHandoverTests()
     {
+        var clock = new MonotonicClock(_time);
+        var resignation = new Resignation(_state, new FakeLinks(), clock, new RaftOptions());
         _handover = new LeaderHandover(
-            new HandoverRules(isOn: true), _state, _inbox, new MonotonicClock(_time), new Events(_events), () => _views[1], _views.GetValueOrDefault);
+            new HandoverRules(isOn: true), new ResignationRules(), resignation, _state, _inbox, clock,
+            new Events(_events), () => _views[1], _views.GetValueOrDefault);
         Set(1, syncMs: 480);
         Set(2, syncMs: 5);
         Set(3, syncMs: 2);

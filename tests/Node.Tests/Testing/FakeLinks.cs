@@ -51,6 +51,8 @@ internal sealed class FakeLinks : IPeerTransport
     /// <summary>Members that nothing is sent to.</summary>
     public HashSet<ulong> BlockedOutbound { get; } = [];
 
+    public void DiscardUnsent(string reason) => throw new NotSupportedException();
+
     public void SetBlocked(ulong memberId, bool inbound, bool outbound)
     {
         _ = inbound ? BlockedInbound.Add(memberId) : BlockedInbound.Remove(memberId);

@@ -35,6 +35,22 @@ public sealed class LeaderChecksTests
     [Fact]
     public void The_last_report_of_an_unreachable_leader_is_not_repeated() => Assert.Empty(FindingsOf(ViewWith(SlowLeaderState.Chosen).Lose(1)));
 
+    [Theory]
+    [InlineData(LateCommitsState.BudgetSpent, true)]
+    [InlineData(LateCommitsState.NoOtherQuorum, true)]
+    [InlineData((LateCommitsState)99, true)]
+    [InlineData(LateCommitsState.Resigning, false)]
+    [InlineData(LateCommitsState.SlowDisks, false)]
+    public void A_leader_that_commits_late_and_stays_is_named_instead_of_a_follower(LateCommitsState state, bool isNamed)
+    {
+        var report = new LateCommitsView { State = state, Delay = TimeSpan.FromSeconds(12) };
+        var run = new LagRun { See = view => view.With(1, leader => leader with { Raft = leader.Raft with { LateCommits = report } }) };
+        run.Pass(20, written: 10, received: 1);
+        Finding? late = ClusterFindings.Of(run.View).SingleOrDefault(finding => finding.Code == FindingCodes.LeaderCommitsLate);
+        Assert.Equal(isNamed ? "Leader n1 does not commit in time" : null, late?.Title);
+        Assert.Equal(isNamed, run.Finding is null);
+    }
+
     private static IEnumerable<Finding> FindingsOf(ClusterView view) =>
         ClusterFindings.Of(view).Where(finding => finding.Code == FindingCodes.LeaderDistant || finding.Code == FindingCodes.LeaderPingsLate);
 

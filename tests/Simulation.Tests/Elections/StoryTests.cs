@@ -52,7 +52,7 @@ public sealed partial class StoryTests(ITestOutputHelper output)
         if (SeedRange.AreUsual)
         {
             // These worlds have no distances. DistantLeaderTests checks that cause.
-            Assert.Superset(Enum.GetValues<ElectionCause>().Except([ElectionCause.Unknown, ElectionCause.Distance]).ToHashSet(), causes);
+            Assert.Superset(Enum.GetValues<ElectionCause>().Except([ElectionCause.Unknown, ElectionCause.Distance, ElectionCause.Resigned]).ToHashSet(), causes);
         }
     }
 

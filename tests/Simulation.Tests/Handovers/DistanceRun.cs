@@ -21,12 +21,17 @@ internal sealed class DistanceRun
 
     private readonly Dictionary<ulong, int> _sites = [];
 
-    public DistanceRun(int voters, int seed = 1, HandoverRules? rules = null)
+    public DistanceRun(int voters, int seed = 1, HandoverRules? rules = null, ResignationRules? resignationRules = null)
     {
         var settings = WorldSettings.Quiet(voters, comparesDisks: true, noticesLostLinks: true);
-        World = new SimulatedWorld(seed, settings, new Tampering()) { HandoverRules = rules ?? new HandoverRules(isOn: true) };
+        World = new SimulatedWorld(seed, settings, new Tampering())
+        {
+            HandoverRules = rules ?? new HandoverRules(isOn: true),
+            ResignationRules = resignationRules ?? new ResignationRules(),
+        };
         World.Distances.RoundTripUs = (from, to) => _sites.GetValueOrDefault(from) == _sites.GetValueOrDefault(to) ? 0 : FarUs;
         Check = new HandoverCheck(World);
+        Resignations = new ResignationCheck(World);
         World.Found();
         World.RunUntil(() => World.Leader is not null);
         new Writer(World, new RequestMaker(World.Scheduler, settings.Keys), 1).Start();
@@ -35,6 +40,8 @@ internal sealed class DistanceRun
     public SimulatedWorld World { get; }
 
     public HandoverCheck Check { get; }
+
+    public ResignationCheck Resignations { get; }
 
     public SimulatedMember Leader
     {
@@ -58,6 +65,10 @@ internal sealed class DistanceRun
 
     /// <summary>Hosts begin at site 0. Different sites are 200 ms apart.</summary>
     public void Place(int site, params SimulatedMember[] members) => Array.ForEach(members, member => _sites[member.Id] = site);
+
+    /// <summary>Lets the appends from and to these hosts wait, and no others.</summary>
+    public void Throttle(int seconds, params SimulatedMember[] members) => World.Distances.BacklogUs = (from, to) =>
+        Array.Exists(members, member => member.Id == from || member.Id == to) ? seconds * WorldSettings.Second : 0;
 
     /// <summary>Delays the pings from and to whichever member leads, from five seconds after its election on.</summary>
     /// <param name="fillsRouter">If false, every seventh ping of a link finds the queue empty.</param>
@@ -126,7 +137,7 @@ internal sealed class DistanceRun
         }
     }
 
-    /// <summary>Moves hosts and leadership, slows disks, cuts links and ends processes, in an order that the seed draws.</summary>
+    /// <summary>Moves hosts and leadership, slows disks, throttles and cuts links and ends processes, in an order that the seed draws.</summary>
     public void PlayEpisodes(int count)
     {
         Scheduler scheduler = World.Scheduler;
@@ -142,6 +153,8 @@ internal sealed class DistanceRun
             () => World.Network.Cut(Any().Id, Any().Id),
             () => Any().SyncDelayUs = 80 * WorldSettings.Millisecond,
             () => Flood(fillsRouter: false),
+            () => Throttle(6, Leader),
+            () => Throttle(6, scheduler.Chance(50) ? [Any()] : [.. World.Members.Values]),
         ];
         for (int i = 0; i < count; i++)
         {
@@ -152,6 +165,11 @@ internal sealed class DistanceRun
             {
                 member.SyncDelayUs = scheduler.Chance(50) ? 0 : member.SyncDelayUs;
                 World.Start(member);
+            }
+
+            if (i == count - 1 || scheduler.Chance(50))
+            {
+                Throttle(0);
             }
         }
     }

@@ -142,17 +142,15 @@ public sealed class DistantLeaderTests
         AssertFound("the expected state was not reached", () => MoveAwayWithLearner(new DistanceRun(3, rules: new CountingLearners())));
 
     [Fact]
-    public void The_rule_for_distance_does_not_undo_the_rule_for_slow_disks()
+    public void Slow_storage_of_both_near_voters_does_not_make_the_distant_one_leader()
     {
         var run = new DistanceRun(3);
         SimulatedMember[] near = [run.Leader, run.Followers[0]];
         SimulatedMember distant = run.Followers[1];
         run.Place(1, distant);
         Array.ForEach(near, member => member.SyncDelayUs = 80 * WorldSettings.Millisecond);
-        run.World.RunUntil(() => run.World.Leader?.Member == distant);
-        Array.ForEach(near, member => member.SyncDelayUs = 0);
-        run.Pass(Patience);
-        Assert.Same(distant, run.Leader);
+        run.Pass(2 * Patience);
+        Assert.Same(near[0], run.Leader);
     }
 
     [Theory]

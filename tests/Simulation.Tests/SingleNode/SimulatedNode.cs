@@ -167,6 +167,8 @@ internal sealed class NoPeers : IPeerTransport
     public Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
         throw new EtcdException(EtcdErrors.NoLeader);
 
+    public void DiscardUnsent(string reason) => throw new NotSupportedException();
+
     public void SetBlocked(ulong memberId, bool inbound, bool outbound) => throw new InvalidOperationException("there is no link");
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

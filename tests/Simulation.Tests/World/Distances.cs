@@ -16,6 +16,9 @@ internal sealed class Distances
     /// <summary>Called for each ping from one host to another; returns how long it waits behind other data.</summary>
     public Func<ulong, ulong, long> QueueUs { get; set; } = static (_, _) => 0;
 
+    /// <summary>How long the appends from one host to another wait on a low-bandwidth link. Other messages bypass them.</summary>
+    public Func<ulong, ulong, long> BacklogUs { get; set; } = static (_, _) => 0;
+
     /// <summary>Whether the entries that a host sends fill its connections.</summary>
     public Func<ulong, bool> IsLoaded { get; set; } = static _ => false;
 

@@ -59,7 +59,7 @@ internal sealed class MemberLife : IProcess
             applied?.Invoke(index);
         };
         Services = new MemberServices(runtime, failStop);
-        Observation = new MemberObservation(runtime, member.Time, world.HandoverRules);
+        Observation = new MemberObservation(runtime, member.Time, world.HandoverRules, world.ResignationRules);
         Threads = new MemberThreads(() =>
         {
             if (!_isStepping)

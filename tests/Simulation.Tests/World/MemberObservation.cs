@@ -16,7 +16,7 @@ internal sealed class MemberObservation
     private readonly SelfObservation _self;
     private readonly ClusterViews _views;
 
-    public MemberObservation(NodeRuntime runtime, TimeProvider time, HandoverRules rules)
+    public MemberObservation(NodeRuntime runtime, TimeProvider time, HandoverRules rules, ResignationRules resignationRules)
     {
         ulong id = runtime.Identity.MemberId;
         var self = new SelfObservation(
@@ -37,7 +37,8 @@ internal sealed class MemberObservation
         runtime.Peers.Calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(server.Answer(request)));
         _views = new ClusterViews(self, board, _ledger, runtime.State.Machine, runtime.Headers, runtime.Clock);
         Handover = new LeaderHandover(
-            rules, runtime.Consensus.State, runtime.Consensus.Inbox, runtime.Clock, runtime.Events, () => self.View(TimeSpan.Zero), board.Find);
+            rules, resignationRules, runtime.Consensus.Resignation, runtime.Consensus.State, runtime.Consensus.Inbox,
+            runtime.Clock, runtime.Events, () => self.View(TimeSpan.Zero), board.Find);
         Events = runtime.Events.Ring;
     }
 

@@ -112,6 +112,8 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
             ? world.Network.Calls.CallAsync(life, HostOf(memberId), Hello(memberId), method, request, cancellation)
             : Task.FromException<ReadOnlyMemory<byte>>(new EtcdException(EtcdErrors.TimeoutDueToConnectionLost));
 
+    public void DiscardUnsent(string reason) => world.Network.DiscardBacklog(member.Id);
+
     public void SetBlocked(ulong memberId, bool inbound, bool outbound) => throw new NotSupportedException();
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

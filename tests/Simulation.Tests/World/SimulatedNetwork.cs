@@ -16,6 +16,7 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
     private readonly HashSet<(MemberLife From, MemberLife To)> _connected = [];
     private readonly HashSet<(ulong Member, ulong Other)> _met = [];
     private readonly Dictionary<(ulong From, ulong To), long> _lastArrival = [];
+    private readonly Dictionary<ulong, int> _discards = [];
     private readonly Scheduler _scheduler = world.Scheduler;
     private readonly WorldSettings _settings = world.Settings;
     private bool _isCalm;
@@ -81,6 +82,19 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             return;
         }
 
+        if (message.Type == MessageType.Append && world.Distances.BacklogUs(sender.Id, to) is > 0 and long backlogUs)
+        {
+            int discards = _discards.GetValueOrDefault(sender.Id);
+            _scheduler.At(leavesUs + backlogUs, () =>
+            {
+                if (discards == _discards.GetValueOrDefault(sender.Id))
+                {
+                    Deliver(sender, hello, to, bytes, passesCuts: false);
+                }
+            });
+            return;
+        }
+
         if (!_isCalm && _settings.LateReadPerMille > 0 && IsPartOfRead(message) && _scheduler.PerMille(_settings.LateReadPerMille))
         {
             LateReads++;
@@ -97,6 +111,9 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             _scheduler.At(ArrivalUs(message, leavesUs), () => Deliver(sender, hello, to, bytes, passesCuts: false));
         }
     }
+
+    /// <summary>Drops the appends of a host that still wait in a backlog.</summary>
+    public void DiscardBacklog(ulong host) => _discards[host] = _discards.GetValueOrDefault(host) + 1;
 
     /// <summary>A random delay for one message.</summary>
     public long DelayUs()

@@ -42,6 +42,8 @@ internal class SimulatedWorld
 
     public HandoverRules HandoverRules { get; init; } = new(isOn: true);
 
+    public ResignationRules ResignationRules { get; init; } = new();
+
     public Scheduler Scheduler { get; }
 
     public Trace Trace { get; }

@@ -146,7 +146,7 @@ internal static class StepKinds
         ClusterEventKind.VoteGranted => "grants",
         ClusterEventKind.VoteRefused => "refuses",
         ClusterEventKind.LeaderElected => item.OtherMemberId == item.MemberId ? "leads" : "follows",
-        ClusterEventKind.SteppedDown or ClusterEventKind.LeaderLost => "steps-down",
+        ClusterEventKind.SteppedDown or ClusterEventKind.LeaderLost or ClusterEventKind.Resigned => "steps-down",
         ClusterEventKind.TransferStarted or ClusterEventKind.TransferEnded or ClusterEventKind.TransferAborted
             or ClusterEventKind.SlowDiskHandover or ClusterEventKind.DistanceHandover => "transfer",
         ClusterEventKind.TermStarted => "term",

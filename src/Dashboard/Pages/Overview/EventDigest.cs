@@ -93,7 +93,7 @@ internal static class EventDigest
         ClusterEventKind.AlarmRaised or ClusterEventKind.PeerUnreachable or ClusterEventKind.DamageFound or ClusterEventKind.PeerEnded => IncidentWeight.Bad,
         ClusterEventKind.QuotaNearlyFull or ClusterEventKind.SlowSync or ClusterEventKind.SlowDiskHandover or ClusterEventKind.SlowWatcher
             or ClusterEventKind.LeaderLost or ClusterEventKind.SteppedDown or ClusterEventKind.TransferAborted
-            or ClusterEventKind.EventsLeftOut or ClusterEventKind.BackupFailed => IncidentWeight.Warn,
+            or ClusterEventKind.EventsLeftOut or ClusterEventKind.BackupFailed or ClusterEventKind.Resigned => IncidentWeight.Warn,
         ClusterEventKind.LeaderElected or ClusterEventKind.PeerReachable or ClusterEventKind.AlarmDisarmed or ClusterEventKind.Defragmented =>
             IncidentWeight.Good,
         _ => IncidentWeight.Plain,

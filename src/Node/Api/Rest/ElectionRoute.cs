@@ -44,7 +44,7 @@ internal sealed class ElectionRoute(
                 Header("Last-Event-ID", "With 'follow': the term of the last election received. Browsers send it automatically."))
             .WithMetadata(RouteTrait.EndsWhenServerStops, RouteTrait.ChecksOwnParameters)
             .WithResponse(
-                "The elections. A cause is start, process-ended, silence, handover, slow-disk, distance, leader-removed, quorum-lost or unknown.",
+                "The elections. A cause is start, process-ended, silence, handover, slow-disk, distance, resigned, leader-removed, quorum-lost or unknown.",
                 [RestContent.Of<ElectionListBody>(), RestContent.Of<ElectionBody>(RestContent.EventStream)]);
 
     private async Task HandleAsync(RestCall call)

@@ -121,6 +121,10 @@ internal static class FieldTypes
         [typeof(SlowLeaderView)] = new OptionalType<SlowLeaderView>(),
         [typeof(SlowLeaderState)] = new SingleType<SlowLeaderState>(
             Varint, (output, value) => output.WriteEnum((int)value), (input, _) => (SlowLeaderState)input.ReadEnum(), default),
+        [typeof(LateCommitsView)] = new OptionalType<LateCommitsView>(),
+        [typeof(LateCommitsState)] = new SingleType<LateCommitsState>(
+            Varint, (output, value) => output.WriteEnum((int)value), (input, _) => (LateCommitsState)input.ReadEnum(), default),
+        [typeof(ResignationView)] = new OptionalType<ResignationView>(),
         [typeof(StoreView)] = new NestedType<StoreView>(),
         [typeof(StorageView)] = new NestedType<StorageView>(),
         [typeof(WalView)] = new OptionalType<WalView>(),

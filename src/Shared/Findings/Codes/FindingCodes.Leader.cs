@@ -2,6 +2,23 @@ namespace WebEtcd.Shared.Findings;
 
 public static partial class FindingCodes
 {
+    public static FindingCode LeaderCommitsLate { get; } = new(
+        "leader-commits-late", FindingTopic.Members, FindingScope.Cluster,
+        "The entries of the leader wait for a quorum for seconds, and the leader does not resign.")
+    {
+        Checks = [CheckNames.Leader],
+
+        // The link may be as bad as before when the clients give up.
+        EndsWithoutProof = true,
+    };
+
+    public static FindingCode LeaderResigned { get; } = new(
+        "leader-resigned", FindingTopic.Members, FindingScope.Member,
+        "A member has resigned as leader in the last ten minutes, because it did not commit in time.")
+    {
+        EndsWithoutProof = true,
+    };
+
     public static FindingCode LeaderDistant { get; } = new(
         "leader-distant", FindingTopic.Members, FindingScope.Cluster,
         "The leader is much farther from a quorum than another voter, and does not hand over by itself.")

@@ -23,6 +23,7 @@ public static partial class FindingCodes
         "A member is in contact with the leader, but has been behind it for 10 seconds or more, and does not catch up.")
     {
         Checks = [CheckNames.Leader],
+        HiddenBy = ["leader-commits-late"],
     };
 
     public static FindingCode SnapshotsRepeat { get; } = new(

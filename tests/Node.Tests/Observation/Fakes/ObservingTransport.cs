@@ -65,6 +65,8 @@ internal sealed class ObservingTransport : IPeerTransport
     {
     }
 
+    public void DiscardUnsent(string reason) => throw new NotSupportedException();
+
     public void SetBlocked(ulong memberId, bool inbound, bool outbound)
     {
     }

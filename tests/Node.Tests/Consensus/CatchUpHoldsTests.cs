@@ -3,22 +3,43 @@ using WebEtcd.Raft;
 
 namespace WebEtcd.Node.Tests.Consensus;
 
-public sealed class SnapshotHoldsTests
+public sealed class CatchUpHoldsTests
 {
     private const ulong Follower = 2;
-    private readonly SnapshotHolds _holds = new();
+    private readonly CatchUpHolds _holds = new();
 
     [Fact]
     public void Without_a_transfer_no_entries_are_kept() =>
         Assert.Equal(900UL, _holds.FirstToKeep(Leader(Progress(Follower, ProgressState.Replicate), Progress(3, ProgressState.Probe)), 900, 0));
 
     [Fact]
-    public void Entries_after_a_snapshot_are_kept_until_the_follower_replicates()
+    public void Entries_after_a_snapshot_are_kept_until_the_follower_has_caught_up()
     {
         Assert.Equal(501UL, _holds.FirstToKeep(Leader(Progress(Follower, ProgressState.Snapshot, 500)), 900, 0));
         Assert.Equal(501UL, _holds.FirstToKeep(Leader(Progress(Follower, ProgressState.Probe)), 1000, 1));
-        Assert.Equal(1100UL, _holds.FirstToKeep(Leader(Progress(Follower, ProgressState.Replicate)), 1100, 2));
-        Assert.Equal(1200UL, _holds.FirstToKeep(Leader(Progress(Follower, ProgressState.Probe)), 1200, 3));
+        Assert.Equal(501UL, _holds.FirstToKeep(Replicating(500), 1100, 20_000));
+        Assert.Equal(601UL, _holds.FirstToKeep(Replicating(600), 1100, 45_000));
+        Assert.Equal(601UL, _holds.FirstToKeep(Replicating(600), 1100, 70_000));
+        Assert.Equal(1200UL, _holds.FirstToKeep(Replicating(1000), 1200, 71_000));
+    }
+
+    [Fact]
+    public void A_follower_that_catches_up_from_the_log_keeps_its_entries_while_it_confirms_some()
+    {
+        _holds.Observe(Replicating(100), 0);
+        _holds.Observe(Replicating(200), 100);
+        Assert.Equal(201UL, _holds.FirstToKeep(Replicating(200), 900, 30_100));
+        Assert.Equal(900UL, _holds.FirstToKeep(Replicating(200), 900, 30_101));
+    }
+
+    [Fact]
+    public void Nothing_is_kept_for_a_follower_that_was_current_and_has_stopped()
+    {
+        _holds.Observe(Replicating(990), 0);
+        _holds.Observe(Replicating(1000), 100);
+        RaftStatus later = Replicating(1000) with { HardState = new HardState(1, 1, 5000), LastIndex = 5000 };
+        _holds.Observe(later, 200);
+        Assert.Equal(4000UL, _holds.FirstToKeep(later, 4000, 300));
     }
 
     [Fact]
@@ -53,5 +74,8 @@ public sealed class SnapshotHoldsTests
     private static MemberProgress Progress(ulong id, ProgressState state, ulong snapshot = 0) =>
         new(id, state, 10, 11, false, true, 0) { PendingSnapshot = snapshot };
 
-    private static RaftStatus Leader(params MemberProgress[] progress) => new(1, default, default, 1000, 1000, 0, new ConfState(), progress);
+    private static RaftStatus Replicating(ulong match) => Leader(Progress(Follower, ProgressState.Replicate) with { Match = match });
+
+    private static RaftStatus Leader(params MemberProgress[] progress) =>
+        new(1, new HardState(1, 1, 1000), default, 1000, 1000, 0, new ConfState(), progress);
 }
