@@ -44,6 +44,17 @@ public sealed class BacklogTests
         Assert.False(_backlog.IsBypassed(50 + BypassMs));
     }
 
+    [Theory]
+    [InlineData(100_000, false)]
+    [InlineData(Megabyte, true)]
+    public void Small_messages_that_do_not_fit_into_the_send_buffer_count_too(int queued, bool isBypassed)
+    {
+        WriteMessage(50_000);
+        _backlog.OnReport(10_000, 0, queued);
+        _backlog.OnReport(20_000, 50, queued);
+        Assert.Equal(isBypassed, _backlog.IsBypassed(50));
+    }
+
     [Fact]
     public void A_connection_is_loaded_while_many_bytes_are_under_way()
     {

@@ -46,7 +46,7 @@ internal sealed class Backlog(long bypassMs)
 
     private long _written;
     private long _endOfLargeMessage;
-    private long _writtenAtLastReport;
+    private long _sentAtLastReport;
     private long _loadedAtMs = long.MinValue;
     private (long Bytes, long Ms)? _stepStart;
     private long _bypassUntilMs = long.MinValue;
@@ -68,12 +68,14 @@ internal sealed class Backlog(long bypassMs)
     }
 
     /// <param name="received">All bytes that the receiver has read since the handshake.</param>
-    public BacklogState OnReport(long received, long nowMs)
+    /// <param name="queued">The bytes that wait to be written. A small send buffer holds only a part of the backlog.</param>
+    public BacklogState OnReport(long received, long nowMs, long queued = 0)
     {
-        // Bytes that were written after the last report may only be on their way.
-        long waiting = _writtenAtLastReport - received;
-        _writtenAtLastReport = Interlocked.Read(ref _written);
-        _loadedAtMs = _writtenAtLastReport - received > LoadBytes ? nowMs : _loadedAtMs;
+        // Bytes that were sent after the last report may only be on their way.
+        long waiting = _sentAtLastReport - received;
+        long written = Interlocked.Read(ref _written);
+        _sentAtLastReport = written + queued;
+        _loadedAtMs = written - received > LoadBytes ? nowMs : _loadedAtMs;
         if (waiting <= (received < Interlocked.Read(ref _endOfLargeMessage) ? LargeMessageBytes : SmallMessagesBytes))
         {
             _stepStart = null;

@@ -21,6 +21,9 @@ internal sealed class OutboundQueue(int maxMessages, long maxBytes)
     /// <summary>Number of messages that the writer has not taken yet.</summary>
     public int Count => Volatile.Read(ref _pending).Count;
 
+    /// <summary>The estimated size of those messages.</summary>
+    public long Bytes => Volatile.Read(ref _pendingBytes);
+
     /// <summary>Adds a message without waking the writer. Call <see cref="Wake"/> once after adding several.</summary>
     public EnqueueResult TryAdd(Message message, long bytes)
     {

@@ -30,6 +30,9 @@ internal sealed class RaftStream
     private long _lastPingMs;
     private long _lastAnswerMs;
 
+    /// <summary>The estimated size of the messages that have left the queue, and are not written yet.</summary>
+    private long _batchBytes;
+
     public RaftStream(ulong peer, PeerConnection connection, OutboundQueue queue, PeerContext context, LinkState state, Action onPong)
     {
         _peer = peer;
@@ -57,8 +60,10 @@ internal sealed class RaftStream
         {
             lock (_writeLock)
             {
+                Volatile.Write(ref _batchBytes, _queue.Bytes);
                 _queue.TryTake(ref _batch, long.MaxValue);
                 WriteBatch();
+                Volatile.Write(ref _batchBytes, 0);
             }
         }
     }
@@ -162,6 +167,7 @@ internal sealed class RaftStream
         // If a simulated partition blocks the peer, the messages are dropped here, when Raft already considers them sent.
         if (_buffer.Length > 0 && !_context.Blocks.IsOutboundBlocked(_peer))
         {
+            Volatile.Write(ref _batchBytes, Math.Max(0, _batchBytes - _buffer.Length));
             _backlog.AddWritten(_buffer.Length, _largestMessageBytes);
             _connection.Stream.Write(_buffer.Written.Span);
             _meter.SentBytes.Add(_buffer.Length);
@@ -208,7 +214,7 @@ internal sealed class RaftStream
         if (isReport)
         {
             // A trickle would keep all later messages waiting for minutes. A new connection begins with an empty queue.
-            if (_backlog.OnReport(number, now) != BacklogState.Trickling)
+            if (_backlog.OnReport(number, now, _queue.Bytes + Volatile.Read(ref _batchBytes)) != BacklogState.Trickling)
             {
                 Interlocked.Exchange(ref _lastAnswerMs, now);
             }
