@@ -50,7 +50,7 @@ public sealed class FindingCodesTests
             "connections: connection-broken",
             "files: data-damaged data-unverified",
             "hashes: histories-differ stores-differ",
-            "leader: member-behind no-leader no-quorum",
+            "leader: leader-commits-late member-behind no-leader no-quorum",
             "member-lists: member-lists-differ",
             "members: member-unreachable no-quorum",
             "notifications: notification-failed",

@@ -95,10 +95,12 @@ public sealed class ResignationTests
         DistanceRun run = Settled(3);
         Writer.Ask(run.World, 2, run.Leader, new LeaseGrantRequest { ID = Lease, TTL = 290 }, static _ => { });
         run.World.RunUntil(() => run.Leader.Life!.State.Leases.Exists(Lease));
-        Overload(run, seconds: 595);
+        long endUs = run.World.Scheduler.NowUs + (600 * WorldSettings.Second);
+        Overload(run, seconds: 30);
+        Assert.Contains("in the last ten minutes", AwaitLateFinding(run).Cause, StringComparison.Ordinal);
+        run.World.RunFor(endUs - run.World.Scheduler.NowUs);
         Assert.Single(run.Resignations.Texts);
         Assert.False(run.Leader.Life!.State.Leases.Exists(Lease));
-        Assert.Contains("in the last ten minutes", AwaitLateFinding(run).Cause, StringComparison.Ordinal);
 
         run.World.RunUntil(() => run.Resignations.Texts.Count == 2);
     }
@@ -184,6 +186,9 @@ public sealed class ResignationTests
     private static Finding AwaitLateFinding(DistanceRun run)
     {
         run.World.RunUntil(() => run.World.Leader?.Runtime.Consensus.State.LateCommits is not null);
+
+        // The view of this instant is the one from before the decision.
+        run.World.RunFor(300 * WorldSettings.Millisecond);
         Finding finding = FindingAt(run.Leader, FindingCodes.LeaderCommitsLate);
         Assert.Equal($"Leader n{run.Leader.Id} does not commit in time", finding.Title);
         return finding;
