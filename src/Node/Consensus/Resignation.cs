@@ -15,11 +15,13 @@ internal sealed class Resignation(ConsensusState state, IPeerTransport peers, Mo
     /// <summary>How long a resignation counts. It outlasts the interval of lease checkpoints, so leases still expire.</summary>
     public static readonly TimeSpan Period = TimeSpan.FromMinutes(10);
 
-    /// <summary>Election timeouts by which a campaign is postponed. The others then have time for two attempts.</summary>
-    private const int PostponedTimeouts = 3;
+    /// <summary>Election timeouts without a leader before this member campaigns. The others then have time for two attempts.</summary>
+    private const int PostponedTimeouts = 5;
 
     private long _resignedAtMs;
-    private int _skippedTicks;
+
+    /// <summary>Raft's own timer would not do: without pre-vote, each failed campaign of another member restarts it.</summary>
+    private int _leaderlessTicks;
 
     /// <summary>Any thread may read it.</summary>
     public TimeSpan ElectionTimeout => TimeSpan.FromMilliseconds(options.ElectionTimeoutMs);
@@ -30,6 +32,7 @@ internal sealed class Resignation(ConsensusState state, IPeerTransport peers, Mo
     public void Resign(RaftNode node, TimeSpan commitDelay)
     {
         _resignedAtMs = clock.NowMs;
+        _leaderlessTicks = 0;
         state.Resignation = new ResignationView { Term = node.HardState.Term, Delay = commitDelay };
 
         // No response arrives between these ticks, so the second quorum check fails at the latest.
@@ -52,13 +55,14 @@ internal sealed class Resignation(ConsensusState state, IPeerTransport peers, Mo
         {
             var age = TimeSpan.FromMilliseconds(clock.NowMs - _resignedAtMs);
             state.Resignation = age < Period ? last with { Age = age } : null;
-            if (IsCampaignDue(node.Status()) && ++_skippedTicks <= PostponedTimeouts * ElectionTicks)
+            RaftStatus status = node.Status();
+            _leaderlessTicks = status is { SoftState.Leader: not 0, SilentTicks: 0 } ? 0 : _leaderlessTicks + 1;
+            if (IsCampaignDue(status) && _leaderlessTicks < PostponedTimeouts * ElectionTicks)
             {
                 return;
             }
         }
 
-        _skippedTicks = 0;
         node.Tick();
     }
 

@@ -84,7 +84,9 @@ internal sealed class LeaderHandover(
     {
         // The raft thread may have waited since the decision.
         bool isSameLeader = node.SoftState.Role == RaftRole.Leader && node.HardState.Term == facts.Term;
-        if (isSameLeader && !node.IsSoleVoter && node.HardState.Commit < facts.Raft.LastIndex)
+        bool isStillLate = node.HardState.Commit < facts.Raft.LastIndex
+            && resignationRules.Decide(facts, state.CommitDelay, resignation.ElectionTimeout) is not null;
+        if (isSameLeader && !node.IsSoleVoter && isStillLate)
         {
             string reason = $"an entry has waited {Units.Seconds(delay)} for a quorum";
             events.Add(ClusterEventKind.Resigned, $"{facts.Own.NameOrId()} resigns because it does not commit in time: {reason}");

@@ -22,10 +22,11 @@ internal class ResignationRules
     /// <summary>Syncs of this length can add up to a late commit, under any leader.</summary>
     private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>Resignations that were spread over the period could end each term before its first lease checkpoint.</summary>
+    private static readonly TimeSpan MaxSpread = TimeSpan.FromMinutes(3);
+
     /// <summary>Whether the member is known to have resigned within <see cref="Resignation.Period"/>.</summary>
-    public static bool HasResigned(HandoverFacts facts, ulong member) =>
-        facts.FindView(member) is { Raft.Resignation: { } last } view
-        && last.Age + (facts.Own.ObservedAt - view.ObservedAt) < Resignation.Period;
+    public static bool HasResigned(HandoverFacts facts, ulong member) => ResignationAge(facts, member) < Resignation.Period;
 
     /// <summary>Returns null if the leader commits in time.</summary>
     /// <param name="delay">How long its oldest uncommitted entry has waited.</param>
@@ -55,7 +56,12 @@ internal class ResignationRules
 
     /// <summary>Only a minority resigns within one period. If more voters have bad links, every quorum has one.</summary>
     protected virtual bool HasBudget(HandoverFacts facts, ulong[] voters) =>
-        !HasResigned(facts, facts.Raft.Id) && voters.Count(voter => MayHaveResigned(facts, voter)) < (voters.Length - 1) / 2;
+        !HasResigned(facts, facts.Raft.Id)
+        && voters.Count(voter => MayHaveResigned(facts, voter)) < (voters.Length - 1) / 2
+        && !voters.Any(voter => HasResigned(facts, voter) && ResignationAge(facts, voter) > MaxSpread);
+
+    private static TimeSpan? ResignationAge(HandoverFacts facts, ulong member) =>
+        facts.FindView(member) is { Raft.Resignation: { } last } view ? last.Age + (facts.Own.ObservedAt - view.ObservedAt) : null;
 
     /// <summary>Under overload, the view that reports how the previous leader ended may never arrive.</summary>
     private static bool MayHaveResigned(HandoverFacts facts, ulong voter) =>

@@ -23,7 +23,7 @@ internal static class CommitChecks
     }
 
     /// <summary>Returns the leader if it stays although it commits late. Slow disks have findings of their own.</summary>
-    public static MemberView? FindLateLeader(ClusterView view) =>
+    private static MemberView? FindLateLeader(ClusterView view) =>
         view.FindLeader() is { Reachable: true, Raft.LateCommits: { } report } leader
         && report.State is not (LateCommitsState.Resigning or LateCommitsState.SlowDisks)
             ? leader

@@ -10,8 +10,8 @@ internal static class LagChecks
     {
         var seen = new ClusterEvidence(view);
 
-        // If no quorum gets the entries in time, a lag is no evidence against one follower.
-        if (seen.Claimant is not { } leader || CommitChecks.FindLateLeader(view) is not null)
+        // If a whole quorum of followers gets the entries late, a lag is no evidence against one of them.
+        if (seen.Claimant is not { } leader || leader.Raft.LateCommits?.State == LateCommitsState.BudgetSpent)
         {
             yield break;
         }

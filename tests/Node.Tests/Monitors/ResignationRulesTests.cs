@@ -52,6 +52,8 @@ public sealed class ResignationRulesTests
     [InlineData(3, 2, 9, LateCommitsState.Resigning)]
     [InlineData(4, 2, 1, LateCommitsState.BudgetSpent)]
     [InlineData(5, 2, 1, LateCommitsState.Resigning)]
+    [InlineData(7, 2, 3, LateCommitsState.BudgetSpent)]
+    [InlineData(7, 2, 9, LateCommitsState.Resigning)]
     [InlineData(5, 1, 1, LateCommitsState.BudgetSpent)]
     public void A_minority_resigns_once_in_ten_minutes(int voters, int resigned, int minutes, LateCommitsState expected)
     {

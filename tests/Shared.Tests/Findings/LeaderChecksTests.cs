@@ -41,14 +41,16 @@ public sealed class LeaderChecksTests
     [InlineData((LateCommitsState)99, true)]
     [InlineData(LateCommitsState.Resigning, false)]
     [InlineData(LateCommitsState.SlowDisks, false)]
-    public void A_leader_that_commits_late_and_stays_is_named_instead_of_a_follower(LateCommitsState state, bool isNamed)
+    public void A_leader_that_commits_late_and_stays_is_named(LateCommitsState state, bool isNamed)
     {
         var report = new LateCommitsView { State = state, Delay = TimeSpan.FromSeconds(12) };
         var run = new LagRun { See = view => view.With(1, leader => leader with { Raft = leader.Raft with { LateCommits = report } }) };
         run.Pass(20, written: 10, received: 1);
         Finding? late = ClusterFindings.Of(run.View).SingleOrDefault(finding => finding.Code == FindingCodes.LeaderCommitsLate);
         Assert.Equal(isNamed ? "Leader n1 does not commit in time" : null, late?.Title);
-        Assert.Equal(isNamed, run.Finding is null);
+
+        // Without another quorum, the link of the one follower may be the cause.
+        Assert.Equal(state == LateCommitsState.BudgetSpent, run.Finding is null);
     }
 
     private static IEnumerable<Finding> FindingsOf(ClusterView view) =>

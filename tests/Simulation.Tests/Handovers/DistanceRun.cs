@@ -21,9 +21,10 @@ internal sealed class DistanceRun
 
     private readonly Dictionary<ulong, int> _sites = [];
 
-    public DistanceRun(int voters, int seed = 1, HandoverRules? rules = null, ResignationRules? resignationRules = null)
+    public DistanceRun(
+        int voters, int seed = 1, HandoverRules? rules = null, ResignationRules? resignationRules = null, bool preVote = true)
     {
-        var settings = WorldSettings.Quiet(voters, comparesDisks: true, noticesLostLinks: true);
+        var settings = WorldSettings.Quiet(voters, comparesDisks: true, noticesLostLinks: true, preVote: preVote);
         World = new SimulatedWorld(seed, settings, new Tampering())
         {
             HandoverRules = rules ?? new HandoverRules(isOn: true),

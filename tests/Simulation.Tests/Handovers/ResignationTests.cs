@@ -76,16 +76,19 @@ public sealed class ResignationTests
         Assert.True(run.Leader != first && run.Leader != second);
     }
 
-    [Fact]
-    public void A_member_that_has_resigned_leads_again_if_no_other_can()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_that_has_resigned_leads_again_if_no_other_can(bool preVote)
     {
-        DistanceRun run = Settled(3);
+        DistanceRun run = Settled(3, preVote: preVote);
         SimulatedMember bad = run.Leader;
         SimulatedMember lost = run.Followers[0];
         run.Throttle(20, bad);
         run.World.RunUntil(() => run.World.Leader is null);
         run.World.Crash(lost, CrashStyle.KeepAll);
-        Assert.Same(bad, run.Leader);
+        run.Pass(20);
+        Assert.Same(bad, run.World.Leader?.Member);
     }
 
     [Fact]
@@ -150,9 +153,9 @@ public sealed class ResignationTests
             run.RequireNearOrNamed();
         });
 
-    private static DistanceRun Settled(int voters, int seed = 1, ResignationRules? rules = null)
+    private static DistanceRun Settled(int voters, int seed = 1, ResignationRules? rules = null, bool preVote = true)
     {
-        var run = new DistanceRun(voters, seed, resignationRules: rules);
+        var run = new DistanceRun(voters, seed, resignationRules: rules, preVote: preVote);
         run.Pass(5);
         return run;
     }

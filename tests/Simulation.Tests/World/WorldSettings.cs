@@ -148,8 +148,10 @@ internal sealed class WorldSettings
 
     /// <summary>A world without random faults, for tests that cause their own.</summary>
     public static WorldSettings Quiet(
-        int founders, bool comparesDisks = false, bool noticesLostLinks = false, long checkpointLogBytes = 4 << 10) => new(new Random(1))
+        int founders, bool comparesDisks = false, bool noticesLostLinks = false, long checkpointLogBytes = 4 << 10,
+        bool preVote = true) => new(new Random(1))
     {
+        PreVote = preVote,
         Founders = founders,
         HeartbeatMs = 100,
         ElectionMs = 1000,
