@@ -1,5 +1,6 @@
 # Rules for Prometheus. templates/monitoring.yaml fills in MEMBERS (the labels of this cluster), SIZE and BACKUP_AGE.
-# Most names and thresholds are those of etcd's monitoring mixin, so that routes and silences for etcd match.
+# Most names and thresholds, and the plain queries of these thresholds, come from etcd's
+# monitoring mixin. Copyright The etcd Authors, Apache License 2.0. See NOTICE.
 cluster:
   # The store fills. Only the bytes in use count for the quota, and a quota of 0 is no limit.
   - alert: EtcdExcessiveDatabaseGrowth
@@ -48,9 +49,11 @@ cluster:
     annotations:
       summary: "{{ $labels.pod }} cannot reach another running member, or its round trips take more than 150 ms."
 
-  # A member loses its leader. One whose disk stalls again and again finds it in between, so the share of the time counts too.
+  # A member loses its leader. One whose disk stalls again and again finds it in between, so repeated losses count too.
   - alert: EtcdNoLeader
-    expr: etcd_server_has_leader{MEMBERS} * avg_over_time(etcd_server_has_leader{MEMBERS}[5m]) < 0.5
+    expr: >-
+      etcd_server_has_leader{MEMBERS} == 0
+      or (avg_over_time(etcd_server_has_leader{MEMBERS}[5m]) < 0.5 and changes(etcd_server_has_leader{MEMBERS}[5m]) > 2)
     for: 1m
     labels: {severity: critical}
     annotations:
@@ -98,7 +101,7 @@ cluster:
   - alert: EtcdHighNumberOfFailedGRPCRequests
     expr: >-
       sum by (namespace, pod) (increase(grpc_server_handled_total{MEMBERS,
-        grpc_code!~"OK|Canceled|InvalidArgument|NotFound|OutOfRange|Unauthenticated|PermissionDenied|Unimplemented"}[5m]))
+        grpc_code!~"OK|Canceled|InvalidArgument|NotFound|AlreadyExists|Aborted|OutOfRange|Unauthenticated|PermissionDenied|Unimplemented"}[5m]))
       > 0.05 * sum by (namespace, pod) (increase(grpc_server_handled_total{MEMBERS}[5m]))
     for: 10m
     labels: {severity: warning}

@@ -41,6 +41,7 @@ internal sealed record AlertCase(string Name, string[] Alerts, params (string Se
         new("cut off", ["EtcdNoLeader", "EtcdMembersDown"], (HasLeader, Zero), (Links, Zero), (Pending, "9x60"), (Failed, "0+600x60")),
         new("leader lost a minute ago", ["EtcdNoLeader"], (HasLeader, "1x58 0 0")),
         new("leader found only at times", ["EtcdNoLeader"], (HasLeader, "1x51 0 0 1 0 0 1 0 0 1")),
+        new("leader found for good", [], (HasLeader, "1x54 0 0 0 0 1 1")),
         new("one election", [], (HasLeader, "1x58 0 1")),
         new("many elections", ["EtcdHighNumberOfLeaderChanges"], (Leaders, "0+1x60"), (Started, Zero)),
         new("rolling update", [], (Leaders, "0x48 1 2 3 4 5x7"), (Started, "0x48 2900x11")),
