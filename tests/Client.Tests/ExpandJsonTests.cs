@@ -73,6 +73,17 @@ public sealed class ExpandJsonTests
         Assert.Equal(settings, TextOf(await LoadAsync(json)));
 
     [Fact]
+    public async Task A_list_parameter_without_a_default_needs_an_item()
+    {
+        const string Json = """{"Empty": {"Port": 1, "Hosts": []}, "Filled": {"Port": 2, "Hosts": ["a"]}}""";
+        using var root = (ConfigurationRoot)new ConfigurationBuilder().AddInMemoryCollection(await LoadAsync(Json)).Build();
+        Func<IConfiguration, StrictRoute?> bind = ConfigurationBinder.Get<StrictRoute>;
+
+        Assert.Throws<InvalidOperationException>(() => bind(root.GetSection("Shop:Empty")));
+        Assert.Equal("a", Assert.Single(bind(root.GetSection("Shop:Filled"))!.Hosts));
+    }
+
+    [Fact]
     public async Task A_value_may_be_as_deep_as_a_file()
     {
         const int Depth = 64;
@@ -105,6 +116,8 @@ public sealed class ExpandJsonTests
     }
 
     internal sealed record Route(int Port, string[]? Hosts = null, List<string>? Tags = null);
+
+    internal sealed record StrictRoute(int Port, string[] Hosts);
 
     internal sealed class Shop
     {

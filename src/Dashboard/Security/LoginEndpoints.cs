@@ -60,9 +60,7 @@ internal static class LoginEndpoints
                     Cancellation = http.RequestAborted,
                 });
 
-            // No later sign-out could end the login whose cookie is replaced here.
-            await PageSession.EndLoginAsync(http);
-            PageSession.Begin(http, answer.Token);
+            await PageSession.BeginAsync(http, answer.Token);
             RedirectToGet(http, returnTo ?? PageLinks.RootPath);
         }
         catch (EtcdException error)

@@ -60,7 +60,7 @@ internal static class MoveEndpoint
         // own machine, can sign in. The text of any other origin returns only for the user of the ticket.
         if (hasTicket && pass!.Token is { } token && (isMember || MemberOrigins.IsLoopback(sender)) && await PageSession.NameAsync(http, token) is not null)
         {
-            PageSession.Begin(http, token);
+            await PageSession.BeginAsync(http, token);
         }
 
         await WriteAsync(http, form["page"].ToString(), hasTicket ? pass!.User : null, target);

@@ -85,7 +85,16 @@ internal static class PageSession
         return http.Features.Get<IForwardedClient>()?.Address ?? (sender is { IsIPv4MappedToIPv6: true } ? sender.MapToIPv4() : sender)?.ToString() ?? "";
     }
 
-    public static void Begin(HttpContext http, string token) => http.Response.Cookies.Append(CookieOf(http), token, Options(http));
+    /// <summary>Sets the cookie. Ends the login that it replaces, because no later sign-out could.</summary>
+    public static async Task BeginAsync(HttpContext http, string token)
+    {
+        if (TokenOf(http) != token)
+        {
+            await EndLoginAsync(http);
+        }
+
+        http.Response.Cookies.Append(CookieOf(http), token, Options(http));
+    }
 
     /// <summary>Ends the login of the browser's cookie, whose token the circuits of other tabs hold too.</summary>
     public static Task EndLoginAsync(HttpContext http) =>

@@ -23,7 +23,7 @@ internal static partial class ConfigFileAdvice
         ];
         return lines.Length == 0
             ? message
-            : $"{message} With --config-file, write an option as a line of {file}: {string.Join(" or ", lines)}.";
+            : $"{message} With --config-file, write an option as a line of {file}: {string.Join(", ", lines)}.";
     }
 
     /// <summary>The warning for a flag or a variable beside the file.</summary>

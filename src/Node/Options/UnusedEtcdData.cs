@@ -13,8 +13,9 @@ internal static class UnusedEtcdData
     public static IEnumerable<string> Warnings(NodeOptions options, string workingDirectory, string? imageRoot)
     {
         string own = options.Storage.DataDir;
-        bool isDefault = options.Effective().Any(option => option is { Name: "data-dir", Origin: OptionOrigin.Default })
-            || (imageRoot is not null && own == ImageDataDir);
+        bool isOfImage = imageRoot is not null && own == ImageDataDir;
+        bool isDefault = options.Effective().Any(option => option.Name == "data-dir"
+            && (option.Origin == OptionOrigin.Default || (isOfImage && option.Origin == OptionOrigin.Environment)));
         string[] folders = isDefault ? [workingDirectory, imageRoot ?? workingDirectory] : [];
 
         // The content is not read: etcd hides it from other users, and an empty volume at this path is a mistake too.

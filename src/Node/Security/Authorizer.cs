@@ -50,6 +50,9 @@ internal sealed class Authorizer(
     bool ICallerService.IsLockedOut(string user) =>
         auth.State is var state && state.CheckUser(new AuthIdentity(user, state.Revision)) is not null;
 
+    bool ICallerService.LacksRootRole(string user) =>
+        auth.State is var state && state.CheckRoot(new AuthIdentity(user, state.Revision)) is not null;
+
     bool ICallerService.MayOnlyRead(string? token) => token is not null && sessions is { HasLeader: false } && sessions.OwnerOf(token, auth.State) is not null;
 
     /// <summary>

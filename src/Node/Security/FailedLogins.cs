@@ -1,4 +1,7 @@
+using System.Security.Cryptography;
+using System.Text;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Security;
@@ -8,12 +11,14 @@ namespace WebEtcd.Node.Security;
 /// Failures are counted for each user and client address, as a trusted proxy reports it, so that a client cannot
 /// lock out a user who signs in from another address. They are also counted for the address of the connection, so
 /// that neither many user names nor forged headers allow more guesses. The oldest of too many counts are dropped.
+/// A repeated wrong password is no new guess, so it does not count for the connection again.
 /// </summary>
 internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogins>? logger = null)
 {
     public const int MaxFailuresOfUser = 10;
     public const int MaxFailuresOfAddress = 100;
     private const int MaxCounts = 10_000;
+    private const int MaxNameCharacters = 256;
     private const string Advice = "Try again in 6 seconds. If this stays, look for a program that uses an old password.";
 
     public static readonly EtcdError UserThrottled = EtcdErrors.TooManyRequests with
@@ -30,7 +35,12 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
     private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<Source, (double Failures, long At)> _counts = [];
+    private readonly Dictionary<Source, (double Failures, long At)> _userCounts = [];
+
+    // Kept apart, so that repeats from forged addresses cannot evict the count of a connection.
+    private readonly Dictionary<Source, (double Failures, long At)> _connectionCounts = [];
+    private readonly HashSet<string> _wrongGuesses = new(StringComparer.Ordinal);
+    private readonly byte[] _digestKey = RandomNumberGenerator.GetBytes(32);
     private long? _warnedAt;
 
     public static bool IsThrottle(EtcdError error) => error == UserThrottled || error == AddressThrottled;
@@ -46,19 +56,42 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
         }
     }
 
-    public void RecordFailure(string user, CallContext context)
+    /// <summary>Returns a keyed digest of an attempt. It changes with the user's stored password.</summary>
+    public string GuessOf(string name, User? user, string password, CallContext context)
+    {
+        string stored = user is null or { Options.NoPassword: true } ? "" : user.Password.ToBase64();
+        string text = $"{WithoutPort(context.Peer)} {stored} {name.Length} {name} {password}";
+        return Convert.ToBase64String(HMACSHA256.HashData(_digestKey, Encoding.UTF8.GetBytes(text)));
+    }
+
+    /// <summary>If the guess has failed before, counts it for its user only, and returns true.</summary>
+    public bool TryRecordRepeat(string user, CallContext context, string guess)
+    {
+        lock (_gate)
+        {
+            if (!_wrongGuesses.Contains(guess))
+            {
+                return false;
+            }
+
+            AddFailure(SourcesOf(user, context).OfUser);
+            return true;
+        }
+    }
+
+    public void RecordFailure(string user, CallContext context, string guess)
     {
         (Source ofUser, Source ofConnection) = SourcesOf(user, context);
         lock (_gate)
         {
-            if (_counts.Count >= MaxCounts)
+            if (_wrongGuesses.Count >= MaxCounts)
             {
-                RemoveOldest();
+                _wrongGuesses.Clear();
             }
 
-            long now = time.GetTimestamp();
-            _counts[ofUser] = (CurrentFailures(ofUser) + 1, now);
-            _counts[ofConnection] = (CurrentFailures(ofConnection) + 1, now);
+            _wrongGuesses.Add(guess);
+            AddFailure(ofUser);
+            AddFailure(ofConnection);
         }
     }
 
@@ -80,15 +113,23 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
         throw new EtcdException(refusal);
     }
 
-    private double CurrentFailures(Source source) => _counts.TryGetValue(source, out (double Failures, long At) count)
+    private double CurrentFailures(Source source) => CountsOf(source).TryGetValue(source, out (double Failures, long At) count)
         ? Math.Max(0, count.Failures - (time.GetElapsedTime(count.At) / FailureExpiry))
         : 0;
 
-    private void RemoveOldest()
+    private Dictionary<Source, (double Failures, long At)> CountsOf(Source source) =>
+        source.User is null ? _connectionCounts : _userCounts;
+
+    private void AddFailure(Source source)
     {
-        foreach (Source key in _counts.OrderBy(static pair => pair.Value.At).Take(MaxCounts / 2).Select(static pair => pair.Key).ToList())
+        Dictionary<Source, (double Failures, long At)> counts = CountsOf(source);
+        counts[source] = (CurrentFailures(source) + 1, time.GetTimestamp());
+        if (counts.Count >= MaxCounts)
         {
-            _counts.Remove(key);
+            foreach (Source key in counts.Keys.OrderBy(one => counts[one].At).Take(MaxCounts / 2).ToList())
+            {
+                counts.Remove(key);
+            }
         }
     }
 
@@ -96,7 +137,8 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
     {
         string sender = WithoutPort(context.Peer);
         string client = context.Origin is { Address.Length: > 0 } origin ? origin.Address : sender;
-        return (new Source(sender, client, user), new Source(sender, sender, User: null));
+        string name = user[..Math.Min(user.Length, MaxNameCharacters)];
+        return (new Source(sender, client, name), new Source(sender, sender, User: null));
     }
 
     /// <summary>Returns the client's address without the port, which differs for each connection.</summary>

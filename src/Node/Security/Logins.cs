@@ -15,13 +15,21 @@ internal sealed class Logins(AuthStore auth, ReadIndexCoordinator reads, Passwor
     public async ValueTask<bool> VerifyAsync(AuthState state, string name, string password, CallContext context)
     {
         failures.Check(name, context);
-        bool isCorrect = await passwords.VerifyAsync(state.FindUser(name), password, context.Cancellation);
+        User? user = state.FindUser(name);
+        string guess = failures.GuessOf(name, user, password, context);
+        if (failures.TryRecordRepeat(name, context, guess))
+        {
+            // Without hashing, because the limit of the connection does not bound repeats.
+            return false;
+        }
+
+        bool isCorrect = await passwords.VerifyAsync(user, password, context.Cancellation);
 
         // Attempts that arrive together all pass the first check. Those beyond the limit must not learn their result.
         failures.Check(name, context);
         if (!isCorrect)
         {
-            failures.RecordFailure(name, context);
+            failures.RecordFailure(name, context, guess);
         }
 
         return isCorrect;

@@ -24,6 +24,9 @@ public interface ICallerService
     /// <summary>Whether authentication is on, and no user has this name. A stream that outlasts its login asks this.</summary>
     bool IsLockedOut(string user) => false;
 
+    /// <summary>Whether authentication is on, and this user does not have the role root. Needs no valid login either.</summary>
+    bool LacksRootRole(string user) => false;
+
     /// <summary>True if the token's session began without a quorum, and there is still no quorum.</summary>
     bool MayOnlyRead(string? token) => false;
 }

@@ -4,7 +4,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Dashboard.Tests.Fakes;
 
 /// <summary>Authentication with users by token.</summary>
-internal sealed class FakeCallers : ICallerService
+internal sealed class FakeCallers : ICallerService, ISignOutService
 {
     /// <summary>Names by token.</summary>
     public Dictionary<string, string> Names { get; } = new(StringComparer.Ordinal);
@@ -18,6 +18,14 @@ internal sealed class FakeCallers : ICallerService
 
     /// <summary>All users have the role root.</summary>
     public bool AllAreRoot { get; set; } = true;
+
+    public List<string> SignedOut { get; } = [];
+
+    public Task SignOutAsync(string token)
+    {
+        SignedOut.Add(token);
+        return Task.CompletedTask;
+    }
 
     public async ValueTask<bool> IsRootAsync(CallContext context)
     {

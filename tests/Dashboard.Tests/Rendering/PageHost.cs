@@ -26,6 +26,7 @@ internal sealed class PageHost : IAsyncDisposable
         builder.Services.AddSingleton<IClusterObserver>(Observer);
         builder.Services.AddSingleton<IAuthService>(Auth);
         builder.Services.AddSingleton<ICallerService>(Callers);
+        builder.Services.AddSingleton<ISignOutService>(Callers);
         builder.Services.AddSingleton<IPageTicketService>(Tickets);
         builder.Services.AddSingleton<IMaintenanceService>(Upkeep);
         builder.Services.AddSingleton<IClusterArchive>(Archive);

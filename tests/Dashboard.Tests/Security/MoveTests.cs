@@ -75,6 +75,18 @@ public sealed class MoveTests
         Assert.Contains("name=\"webetcd-target\" content=\"ui\"", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("ticket-1", "token-0", "token-0")]
+    [InlineData("ticket-1", "token-1", null)]
+    [InlineData("unknown", "token-0", null)]
+    public async Task A_move_ends_only_a_login_that_it_replaces(string ticket, string cookie, string? ended)
+    {
+        await using PageHost host = await StartAsync();
+        host.Client.DefaultRequestHeaders.Add("Cookie", $"webetcd-session-cdf818194e3a8c32={cookie}");
+        using HttpResponseMessage answer = await MoveAsync(host, Old, ticket, Target);
+        Assert.Equal(ended, host.Callers.SignedOut.SingleOrDefault());
+    }
+
     private static async Task<PageHost> StartAsync()
     {
         PageHost host = await PageHost.StartAsync();

@@ -79,7 +79,7 @@ public sealed class EtcdSetupTests : IDisposable
     [InlineData("work", "--name=a --data-dir=a.webetcd", false, false)]
     [InlineData("work", $"--name=a --data-dir={UnusedEtcdData.ImageDataDir}", false, false)]
     [InlineData("", "--name=a", false, false)]
-    [InlineData("", $"--name=a --data-dir={UnusedEtcdData.ImageDataDir}", true, true)]
+    [InlineData("", $"--name=a --data-dir={UnusedEtcdData.ImageDataDir}", true, false)]
     [InlineData("", "--name=a --data-dir=/data", true, false)]
     public void Etcds_directory_beside_a_default_one_is_named(string folder, string flags, bool isImage, bool isNamed)
     {
@@ -91,6 +91,23 @@ public sealed class EtcdSetupTests : IDisposable
         Assert.Equal(isNamed ? 1 : 0, warnings.Length);
         Assert.All(warnings, warning => Assert.Contains($"{etcds} is not used", warning, StringComparison.Ordinal));
     }
+
+    [Fact]
+    public void The_variable_of_the_image_counts_as_a_default_only_in_the_image()
+    {
+        _root.CreateSubdirectory("a.etcd");
+        Dictionary<string, string?> variables = new() { ["ETCD_DATA_DIR"] = UnusedEtcdData.ImageDataDir };
+        NodeOptions options = NodeOptionsParser.Parse(["--name=a"], variables, readFile: _ => "").Options!;
+
+        Assert.Single(UnusedEtcdData.Warnings(options, Path.Combine(_root.FullName, "work"), _root.FullName));
+        Assert.Empty(UnusedEtcdData.Warnings(options, _root.FullName, imageRoot: null));
+    }
+
+    [Fact]
+    public void Lines_are_not_offered_as_alternatives() => Assert.EndsWith(
+        "'cert-file: VALUE', 'key-file: VALUE'.",
+        ConfigFileAdvice.AddTo("Set --cert-file and --key-file.", Parse("--config-file=f", "name: a").Options!),
+        StringComparison.Ordinal);
 
     [Fact]
     public void The_image_has_the_data_directory_that_counts_as_its_default() => Assert.Contains(

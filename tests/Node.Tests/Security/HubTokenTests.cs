@@ -91,11 +91,39 @@ public sealed class HubTokenTests
         Assert.Equal(expected, Assert.Single(first.Events).Text);
     }
 
+    [Theory]
+    [InlineData(false, "Cannot write to s3://bucket")]
+    [InlineData(true, "A backup failed")]
+    public async Task An_open_stream_loses_the_details_of_backups_with_the_role_root(bool isDemoted, string expected)
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        await using AuthNode node = await TokenNode.StartAsync();
+        CallContext root = await node.LoginAsync("root", "rpw");
+        await node.Auth.UserGrantRoleAsync(new() { User = "alice", Role = "root" }, root);
+        await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).BuildServiceProvider();
+        DefaultHttpContext http = new() { RequestServices = services };
+        http.Request.Headers.Authorization = (await node.LoginAsync("alice", "apw")).Token;
+        OneChange observer = new() { Later = [new(1, 1, default, 1, ClusterEventKind.BackupFailed, 0, "Cannot write to s3://bucket")] };
+        using ClusterHub hub = new(observer, node.Get<IWatchService>(), TimeProvider.System) { Context = new Caller(http) };
+        await using IAsyncEnumerator<EventBatch> batches = hub.ClusterEvents(cancellation).GetAsyncEnumerator(cancellation);
+        Assert.True(await batches.MoveNextAsync().AsTask().Soon());
+
+        if (isDemoted)
+        {
+            await node.Auth.UserRevokeRoleAsync(new() { Name = "alice", Role = "root" }, root);
+        }
+
+        Assert.True(await batches.MoveNextAsync().AsTask().Soon());
+        Assert.Equal(expected, Assert.Single(batches.Current.Events).Text);
+    }
+
     private sealed class OneChange(params ClusterEvent[] recent) : IClusterObserver
     {
         public ClusterView Current { get; } = new(1, 1, [], recent, []);
 
-        public ClusterSubscription Subscribe() => new(Current, new[] { new ClusterChange(Current, [], 1) }.ToAsyncEnumerable(), static () => { });
+        public ClusterEvent[] Later { get; init; } = [];
+
+        public ClusterSubscription Subscribe() => new(Current, new[] { new ClusterChange(Current, Later, 1) }.ToAsyncEnumerable(), static () => { });
     }
 
     private sealed class Caller : HubCallerContext, IHttpContextFeature

@@ -20,7 +20,7 @@ public sealed class LoginsTests
         {
             for (int i = 0; i < 10 * FailedLogins.MaxFailuresOfUser; i++)
             {
-                failures.RecordFailure("alice", caller);
+                failures.RecordFailure("alice", caller, $"guess {i}");
             }
         });
         using PasswordChecker passwords = new(4, clock);
@@ -41,7 +41,7 @@ public sealed class LoginsTests
             CallContext job = Forwarded("10.0.0.1", $"127.0.0.1:{i}");
             if (RefusalOf(failures, "root", job) is null)
             {
-                failures.RecordFailure("root", job);
+                failures.RecordFailure("root", job, "old");
             }
 
             Assert.Null(RefusalOf(failures, "root", Forwarded("10.0.0.2")));
@@ -61,11 +61,54 @@ public sealed class LoginsTests
         for (int i = 0; i < FailedLogins.MaxFailuresOfAddress; i++)
         {
             Assert.Null(RefusalOf(failures, "root", Forwarded($"10.0.0.{i}")));
-            failures.RecordFailure("root", Forwarded($"10.0.0.{i}"));
+            failures.RecordFailure("root", Forwarded($"10.0.0.{i}"), $"guess {i}");
+        }
+
+        for (int i = 0; i < 20_000; i++)
+        {
+            Assert.True(failures.TryRecordRepeat("root", Forwarded($"fd00::{i:x}", "127.0.0.2:1"), "guess 0"));
         }
 
         Assert.Equal(FailedLogins.AddressThrottled, RefusalOf(failures, "root", Forwarded("10.0.1.1")));
         Assert.Null(RefusalOf(failures, "root", Forwarded("10.0.1.1", "127.0.0.2:1")));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_distinct_wrong_passwords_throttle_a_proxy(bool areDistinct)
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        FailedLogins failures = new(new ManualTime());
+        AuthStore auth = node.Get<AuthStore>();
+        using PasswordChecker passwords = new(4, TimeProvider.System);
+        Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, failures);
+        for (int i = 0; i < FailedLogins.MaxFailuresOfAddress; i++)
+        {
+            CallContext replica = Forwarded($"10.0.0.{i / FailedLogins.MaxFailuresOfUser}", $"127.0.0.1:{i}");
+            Assert.False(await logins.VerifyAsync(auth.State, "alice", areDistinct ? $"guess {i}" : "old", replica));
+        }
+
+        Assert.Equal(FailedLogins.UserThrottled, RefusalOf(failures, "alice", Forwarded("10.0.0.1")));
+        Assert.Equal(areDistinct ? FailedLogins.AddressThrottled : null, RefusalOf(failures, "alice", Forwarded("10.0.1.1")));
+    }
+
+    [Fact]
+    public async Task A_wrong_password_is_not_hashed_again_until_the_password_changes()
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        AuthStore auth = node.Get<AuthStore>();
+        using PasswordChecker passwords = new(4, TimeProvider.System);
+        Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, new FailedLogins(new ManualTime()));
+        Assert.False(await logins.VerifyAsync(auth.State, "alice", "next", Forwarded("10.0.0.1")));
+
+        // Hashing throws for a canceled call.
+        var canceled = new CallContext { Peer = "127.0.0.1:2", Cancellation = new CancellationToken(canceled: true) };
+        Assert.False(await logins.VerifyAsync(auth.State, "alice", "next", canceled));
+
+        CallContext root = await node.LoginAsync("root", "rpw");
+        await node.Auth.UserChangePasswordAsync(new() { Name = "alice", Password = "next" }, root);
+        Assert.True(await logins.VerifyAsync(auth.State, "alice", "next", Forwarded("10.0.0.1")));
     }
 
     private static CallContext Forwarded(string client, string proxy = "127.0.0.1:1") =>

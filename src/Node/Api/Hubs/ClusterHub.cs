@@ -44,6 +44,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(cancellation))
         {
             await HubAccess.CheckAgainAsync(Context.GetHttpContext(), user);
+            isRoot = isRoot && !HubAccess.LacksRootRole(Context.GetHttpContext(), user);
 
             // The initial state and the first change may contain the same event.
             EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(MessageOf)];

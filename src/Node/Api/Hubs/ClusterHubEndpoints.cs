@@ -122,6 +122,8 @@ internal static class HubAccess
         CallersOf(http) is not { IsAuthenticationEnabled: true } callers
         || await callers.IsRootAsync(ContextOf(http, http!.RequestAborted));
 
+    public static bool LacksRootRole(HttpContext? http, string user) => CallersOf(http)?.LacksRootRole(user) == true;
+
     /// <summary>A running stream outlasts a session, but neither its user nor a named token.</summary>
     /// <exception cref="HubException">The user was deleted, or the caller's named token was revoked or has expired.</exception>
     public static Task CheckAgainAsync(HttpContext? http, string user) =>

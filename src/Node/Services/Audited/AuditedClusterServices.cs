@@ -122,5 +122,7 @@ internal sealed class AuditedCallerService(ICallerService inner, AuditTrail trai
 
     public bool IsLockedOut(string user) => inner.IsLockedOut(user);
 
+    public bool LacksRootRole(string user) => inner.LacksRootRole(user);
+
     public bool MayOnlyRead(string? token) => inner.MayOnlyRead(token);
 }
