@@ -24,6 +24,9 @@ internal static class MessageWriter
     /// <summary>Maximum length of a Discord message.</summary>
     private const int MaxDiscordCharacters = 2000;
 
+    /// <summary>Alertmanager ends an alert after this time unless the alert is sent again.</summary>
+    private static readonly TimeSpan AlertLifetime = TimeSpan.FromMinutes(5);
+
     /// <summary>A warning, so that it takes the routes of real alerts.</summary>
     public static FindingNotice Test { get; } = new(new Finding(
         FindingLevel.Warning,
@@ -32,7 +35,8 @@ internal static class MessageWriter
         "An operator has asked for it. Warnings and errors of this cluster arrive here too.",
         "Nothing."));
 
-    public static byte[] Write(MessageFormat format, FindingNotice notification, Reporter reporter, DateTimeOffset now)
+    public static byte[] Write(
+        MessageFormat format, FindingNotice notification, Reporter reporter, DateTimeOffset now, DateTimeOffset? receiverNow = null)
     {
         string cluster = reporter.ClusterName;
         string text = TextOf(notification, reporter.Member);
@@ -45,7 +49,8 @@ internal static class MessageWriter
             // Google Chat has no escape for the bracket that begins a link or a mention.
             MessageFormat.GoogleChat => new JsonObject { ["text"] = CodeBefore(text, cluster.Replace('<', '‹')) },
             MessageFormat.Alertmanager => new JsonArray(
-                [.. notification.Announced.Select(first => WithEnd(AlertmanagerAlert(notification, first, reporter), notification, now))]),
+                [.. notification.Announced.Select(
+                    first => WithEnd(AlertmanagerAlert(notification, first, reporter), notification, receiverNow))]),
             _ => WithCluster(JsonMessage(notification, NameBefore(text, cluster), reporter, now), cluster),
         };
         return JsonText.Of(message);
@@ -146,14 +151,19 @@ internal static class MessageWriter
             reporter.ClusterName),
     };
 
-    /// <summary>An open alert has no times, so Alertmanager dates it by its own clock and its <c>resolve_timeout</c>.</summary>
-    private static JsonObject WithEnd(JsonObject alert, FindingNotice notification, DateTimeOffset now)
+    /// <summary>
+    /// Alertmanager compares the end with its own clock. While that is unknown, an open alert has no times, so that
+    /// <c>resolve_timeout</c> applies, and an ended one has a time that has surely passed.
+    /// </summary>
+    private static JsonObject WithEnd(JsonObject alert, FindingNotice notification, DateTimeOffset? receiverNow)
     {
-        if (notification.IsOver)
+        if (notification.IsOver || receiverNow is not null)
         {
+            DateTimeOffset now = receiverNow ?? DateTimeOffset.UnixEpoch;
+
             // Of repeated alerts, Alertmanager keeps the earliest start.
             alert["startsAt"] = now;
-            alert["endsAt"] = now;
+            alert["endsAt"] = notification.IsOver ? now : now + AlertLifetime;
         }
 
         return alert;

@@ -42,9 +42,7 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
         }
     }
 
-    /// <summary>Alertmanager compares the end of an alert with its own clock, and fires until then.</summary>
-    private DateTimeOffset MessageTime =>
-        format == MessageFormat.Alertmanager && _receiverClock is { } clock ? clock.Date + clock.Read.Age : time.GetUtcNow();
+    private DateTimeOffset? ReceiverNow => _receiverClock is { } clock ? clock.Date + clock.Read.Age : null;
 
     /// <summary>Adds the last result to this member's view. All users can read that, so it lacks the receiver's text.</summary>
     public MemberView AddTo(MemberView view)
@@ -84,7 +82,8 @@ internal sealed partial class NotificationSender(Uri url, MessageFormat format, 
         {
             using var timeout = new CancellationTokenSource(AnswerTimeout, time);
             using var timeoutOrCaller = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-            delivery = await PostAsync(MessageWriter.Write(format, notification, reporter, MessageTime), timeoutOrCaller.Token);
+            byte[] message = MessageWriter.Write(format, notification, reporter, time.GetUtcNow(), ReceiverNow);
+            delivery = await PostAsync(message, timeoutOrCaller.Token);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

@@ -82,7 +82,8 @@ internal sealed class RestorePointFinder(
     private async Task<RestorePlan?> PlanTimeAsync(BackupChain chain, long timeMs, CancellationToken cancellation)
     {
         var reader = new TimeReader(store, key, timeMs);
-        TimeChoice choice = rules.ChooseRevision(await reader.ReadAsync(chain, cancellation), timeMs);
+        IReadOnlyList<PeriodTimes> periods = await reader.ReadAsync(chain, cancellation);
+        TimeChoice choice = rules.ChooseRevision(periods, timeMs);
         if (choice.Outcome == TimeOutcome.NotCovered)
         {
             return reader.Failures is [{ } first, ..] ? throw first : null;
@@ -96,6 +97,16 @@ internal sealed class RestorePointFinder(
                 + PlaceText.ListChoices(choice.Revisions.Select(time => commandOf(chain, new RestoreMoment(time.Revision)))));
         }
 
+        RevisionTime found = choice.Revisions[0];
+        if (TimeRules.IsBeforeGap(found.Revision, periods, chain.End.Revision))
+        {
+            throw new IOException(
+                string.Concat(reader.Failures.Select(unread => $"{unread.Message}\n"))
+                + $"Cannot tell which revision was current at {BackupPosition.TextOf(timeMs)}, "
+                + $"because a gap follows {Describe(found)}. Give that revision with --at to restore it.\n"
+                + PlaceText.ListChoices([commandOf(chain, new RestoreMoment(found.Revision))]));
+        }
+
         foreach (UnusableFileException failure in reader.Failures)
         {
             remark($"The time was found without a file that cannot be read: {failure.Message}");
@@ -106,6 +117,6 @@ internal sealed class RestorePointFinder(
             remark($"After {Describe(jump.From)}, the clock has jumped over this time. That revision is not used.");
         }
 
-        return RestorePlan.ToTime(choice.Period!, choice.Revisions[0].Revision, timeMs);
+        return RestorePlan.ToTime(choice.Period!, found.Revision, timeMs);
     }
 }

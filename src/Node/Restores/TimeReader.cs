@@ -14,7 +14,7 @@ internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
     private readonly Dictionary<(ChainFile File, long AfterRevision), List<RevisionTime>> _read = [];
     private readonly List<UnusableFileException> _failures = [];
 
-    /// <summary>The files that are damaged or archived. The periods are those without them.</summary>
+    /// <summary>The files that are damaged, unreadable or archived. The periods are those without them.</summary>
     public IReadOnlyList<UnusableFileException> Failures => _failures;
 
     public async Task<IReadOnlyList<PeriodTimes>> ReadAsync(BackupChain chain, CancellationToken cancellation)
@@ -44,7 +44,7 @@ internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
         {
             return await reading;
         }
-        catch (Exception error) when (error is DamagedPieceException || PlaceErrors.IsRefusal(error))
+        catch (Exception error) when (error is IOException and not FileNotFoundException || PlaceErrors.IsRefusal(error))
         {
             throw new UnusableFileException(file, error.Message, error);
         }

@@ -69,7 +69,7 @@ internal static class TimeRules
 
         RevisionTime[] revisions = [.. spans.Select(span => span.From)];
         long readRevision = OriginSlices.RevisionAt(revisions, timeMs);
-        RevisionSpan[] jumps = Array.FindAll(matches, span => span.LengthMs >= MinJumpMs && best.LengthMs < MinJumpMs);
+        RevisionSpan[] jumps = Array.FindAll(matches, span => IsJump(span, periods) && best.LengthMs < MinJumpMs);
         RevisionTime[] choices =
         [
             .. matches.Except(jumps).Select(span => span.From)
@@ -82,6 +82,19 @@ internal static class TimeRules
             ? new TimeChoice(TimeOutcome.Found, choices, best.Period) { Jumps = jumps }
             : new TimeChoice(TimeOutcome.Ambiguous, choices);
     }
+
+    /// <summary>
+    /// Whether the next revision was made, but is in no period. Only the writer's clock then says how long the
+    /// revision was current, and a clock that is ahead would hide the lost writes.
+    /// </summary>
+    public static bool IsBeforeGap(long revision, IReadOnlyList<PeriodTimes> periods, long lastRevision) =>
+        revision < lastRevision
+        && !periods.Any(times => times.Period.Start.Revision <= revision && revision < times.Period.End.Revision);
+
+    /// <summary>A span between the first and the last time of the chain may be a real pause, however long.</summary>
+    private static bool IsJump(RevisionSpan span, IReadOnlyList<PeriodTimes> periods) =>
+        span.LengthMs >= MinJumpMs
+        && (span.From.TimeMs < periods[0].Times[0].TimeMs || span.To.TimeMs > periods[^1].Times[^1].TimeMs);
 
     private static IEnumerable<RevisionSpan> SpansOf(PeriodTimes period) =>
         period.Times.Zip(period.Times.Skip(1), (from, to) => new RevisionSpan(period.Period, from, to));

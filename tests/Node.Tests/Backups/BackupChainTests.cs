@@ -90,6 +90,17 @@ public sealed class BackupChainTests
         Assert.All(others, name => Assert.Null(ChainFile.Parse(name)));
     }
 
+    [Theory]
+    [InlineData(1970, 0)]
+    [InlineData(2000, 0)]
+    [InlineData(2029, 1)]
+    public void A_backup_of_a_clock_that_was_reset_replaces_no_base(int laterYear, int firstBase)
+    {
+        string[] backups = ["n1-20300101T000000Z.db", $"n1-{laterYear}0102T000000Z.db"];
+        ChainFile[] files = [Piece(0, 10), Base(0) with { Backup = backups[0] }, Base(10) with { Backup = backups[1] }];
+        Assert.Equal(firstBase, new BackupChain(files, backups.ToHashSet()).FindFirstCountingBase(["n1"], keepCount: 1));
+    }
+
     private static BackupPosition At(int index) => new((ulong)index, index, 1000L * index);
 
     private static ChainFile Piece(int from, int to, ulong writer = 1) => new(9, At(from), At(to), writer, IsEncrypted: false);

@@ -48,10 +48,22 @@ public sealed class WrongClockRestoreTests : IDisposable
     public async Task A_damaged_piece_costs_only_the_times_that_need_it()
     {
         await using BackedUpNode member = await StartMemberAsync();
-        List<(string At, string State)> marks = await WriteAsync(member, 0, 0);
-        string piece = Assert.Single(Directory.GetFiles(Path.Combine(Place, ChainStore.Folder), "*_2_3_*.changes"));
+        List<(string At, string State)> marks = await WriteAsync(member, 0, 0, 0);
+        string piece = FindPieceOf(revision: 4);
         await File.WriteAllTextAsync(piece, "damaged", TestContext.Current.CancellationToken);
-        Assert.Contains($"{piece} is damaged", await RestoreAsync(1, marks[1].At), StringComparison.Ordinal);
+        Assert.Contains($"{piece} is damaged", await RestoreAsync(1, marks[2].At), StringComparison.Ordinal);
+        Assert.Matches("(?s)a gap follows revision 3 .*--at 3 ", await RestoreAsync(1, marks[1].At));
+        await RestoreAsync(0, marks[0].At);
+        await RequireStateAsync(marks[0].State);
+    }
+
+    [Fact]
+    public async Task An_unreadable_piece_costs_only_the_times_that_need_it()
+    {
+        await using BackedUpNode member = await StartMemberAsync();
+        List<(string At, string State)> marks = await WriteAsync(member, 0, 0, 0);
+        await using FileStream locked = File.Open(FindPieceOf(revision: 4), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+        await RestoreAsync(1, marks[2].At);
         await RestoreAsync(0, marks[0].At);
         await RequireStateAsync(marks[0].State);
     }
@@ -93,6 +105,9 @@ public sealed class WrongClockRestoreTests : IDisposable
         Assert.Empty(Directory.GetFiles(Path.Combine(Place, ChainStore.Folder), "*_2_3_*.changes"));
         Assert.DoesNotContain("is newer", await RunAsync(0, "list", Place, "--check=all"), StringComparison.Ordinal);
     }
+
+    private string FindPieceOf(int revision) => Assert.Single(
+        Directory.GetFiles(Path.Combine(Place, ChainStore.Folder), $"*_{revision - 1}_{revision}_????????T*.changes"));
 
     private Task<BackedUpNode> StartMemberAsync(params string[] flags) =>
         StartAsync(Path.Combine(_root.FullName, "data"), _time, ["--backup-dir", Place, .. flags]);

@@ -33,6 +33,19 @@ public sealed class NotificationSenderTests
         time.Advance(TimeSpan.FromSeconds(30));
         await sender.SendOnceAsync(new FindingNotice(s_notice.Finding, FindingEnd.Solved), s_reporter, Cancellation);
         Assert.Equal(receiver.Date.AddSeconds(30), receiver.Requests.Last().Json[0].GetProperty("endsAt").GetDateTimeOffset());
+
+        await sender.SendOnceAsync(s_notice, s_reporter, Cancellation);
+        Assert.Equal(receiver.Date.AddMinutes(5), receiver.Requests.Last().Json[0].GetProperty("endsAt").GetDateTimeOffset());
+    }
+
+    [Fact]
+    public async Task A_solved_alert_ends_in_the_past_while_the_clock_of_the_receiver_is_unknown()
+    {
+        await using FakeReceiver receiver = await FakeReceiver.StartAsync();
+        var time = new ManualTime { WallOffset = receiver.Date.AddYears(1) - DateTimeOffset.UnixEpoch };
+        using NotificationSender sender = new(receiver.Url("/api/v2/alerts"), MessageFormat.Alertmanager, time, NullLogger.Instance);
+        await sender.SendOnceAsync(new FindingNotice(s_notice.Finding, FindingEnd.Solved), s_reporter, Cancellation);
+        Assert.Equal(DateTimeOffset.UnixEpoch, receiver.Requests.Last().Json[0].GetProperty("endsAt").GetDateTimeOffset());
     }
 
     [Fact]

@@ -38,6 +38,12 @@ public sealed class TimeRulesTests
     public void A_time_that_occurs_twice_or_had_no_right_clock_is_ambiguous(string expected, int wanted, params int[] times) =>
         Assert.Equal(expected, Choose(wanted, times));
 
+    [Theory]
+    [InlineData("Ambiguous 2 4", Year + 10)]
+    [InlineData("Found 4", Year - 10)]
+    public void A_long_pause_is_no_jump_if_the_chain_reaches_its_end(string expected, int last) =>
+        Assert.Equal(expected, Choose(Year - 50, [0, 10, Year, Year - 100, last, last]));
+
     private static long MsOf(int minutes) => 60_000L * ((2 * Year) + minutes);
 
     private static string Choose(int wanted, int[] times)

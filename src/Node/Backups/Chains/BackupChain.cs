@@ -8,6 +8,9 @@ internal sealed class BackupChain
     /// <summary>How long pieces without any base are kept: their full backup may still be under way.</summary>
     private static readonly TimeSpan BaseTimeout = TimeSpan.FromDays(1);
 
+    /// <summary>WebEtcd is not older than this, so an earlier date is that of a clock that was reset.</summary>
+    private static readonly DateTimeOffset EarliestDate = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     private readonly ChainFile[] _bases;
     private readonly ChainFile[] _deadBases;
 
@@ -130,13 +133,15 @@ internal sealed class BackupChain
 
     /// <summary>
     /// The number of a member's oldest base; -1 for none. A base is skipped if the member has since taken as many backups as it keeps,
-    /// all with earlier dates. This asks no clock, since that of the pruning member may be the wrong one.
+    /// all with earlier but possible dates. This asks no clock, since that of the pruning member may be the wrong one.
     /// </summary>
     private int FindOldestBaseOf(string[] prefixes, int keepCount)
     {
         DateTimeOffset?[] dates = Array.ConvertAll(_bases, file => BackupName.TimeOfOwn(file.Backup!, prefixes));
         return Enumerable.Range(0, dates.Length).FirstOrDefault(
-            number => dates[number] is { } date && dates.Skip(number + 1).Count(later => later < date) < keepCount, -1);
+            number => dates[number] is { } date
+                && dates.Skip(number + 1).Count(later => later >= EarliestDate && later < date) < keepCount,
+            -1);
     }
 
     private static List<CoveredPeriod> FindPeriods(ChainFile[] allBases, ChainFile[] pieces)
