@@ -171,4 +171,13 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
             told < 3 ? [] : [0],
             leader.Drain().Where(append => append.To == 2).Select(append => append.Entries.Count));
     });
+
+    [Fact, Trait("Rule", "28")]
+    public void A_change_that_becomes_an_empty_entry_does_not_return_its_bytes() => Cases.Check(Cases.Both, isRefused =>
+    {
+        TestNode leader = NodeWithLog(1, [1], default, [], options => options.MaxUncommittedSize = 100).Established();
+        leader.Node.ProposeConfChange(new ConfChange(ConfChangeType.RemoveNode, isRefused ? 1UL : 2));
+        leader.Drain();
+        Assert.Equal(isRefused ? RaftResult.ProposalDropped : RaftResult.Ok, leader.Propose(new string('a', 100)));
+    });
 }

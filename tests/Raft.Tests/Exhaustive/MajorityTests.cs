@@ -209,4 +209,13 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
 
             static bool Has(Message heartbeat, int number) => heartbeat.Context.Span.SequenceEqual(Context(number));
         });
+
+    [Fact, Trait("Rule", "11")]
+    public void A_granted_pre_vote_counts_unless_its_term_is_lower() => Cases.Check(Numbers(4, 7), term =>
+    {
+        TestNode node = NodeWithLog(1, [1, 2, 3], new HardState(5, 0, 0), []);
+        node.Node.Campaign();
+        node.Receive(node.From(2, MessageType.PreVoteResponse).With(m => m.Term = term));
+        Assert.Equal(term < 5 ? CampaignRole : RaftRole.Candidate, node.Role);
+    });
 }

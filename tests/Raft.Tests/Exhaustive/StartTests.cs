@@ -11,13 +11,13 @@ public abstract class StartTests(bool preVote) : RaftTest(preVote)
     public void A_member_starts_with_the_highest_index_that_it_knows_as_committed() => Cases.Check(
         from stored in Numbers(0, 4)
         from compacted in Numbers(0, 3)
-        from applied in Numbers(compacted, 4).Append(0UL)
+        from applied in Numbers(0, 4)
         select new { stored, compacted, applied },
         c =>
         {
             ulong done = Math.Max(c.applied, c.compacted);
             ulong commit = Math.Max(c.stored, done);
-            if (commit > 3)
+            if (commit > 3 || (c.applied > 0 && c.applied < c.compacted))
             {
                 Assert.Throws<RaftInvariantException>(Start);
                 return;
