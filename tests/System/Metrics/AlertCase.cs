@@ -58,9 +58,11 @@ internal sealed record AlertCase(string Name, string[] Alerts, params (string Se
     public string ValuesOf(MetricSample sample)
     {
         bool isFasterBucket = double.TryParse(sample.Labels.GetValueOrDefault("le"), out double bound) && bound < LatencySeconds;
-        string? changed = Changes.FirstOrDefault(change => sample.Series.StartsWith(change.Series, StringComparison.Ordinal)).Values;
-        return changed is null || isFasterBucket ? $"{sample.Value}x60" : changed;
+        return ChangeOf(sample) is { } changed && !isFasterBucket ? changed : $"{sample.Value}x60";
     }
+
+    public string? ChangeOf(MetricSample sample) =>
+        Changes.FirstOrDefault(change => sample.Series.StartsWith(change.Series, StringComparison.Ordinal)).Values;
 
     private static string Calls(string code) => $"grpc_server_handled_total{{grpc_code=\"{code}\"";
 }

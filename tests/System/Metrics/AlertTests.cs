@@ -47,7 +47,9 @@ public sealed class AlertTests : ClusterTest
         Assert.All(alertCase.Changes, change =>
             Assert.Contains(series, sample => sample.Series.StartsWith(change.Series, StringComparison.Ordinal)));
         var text = new StringBuilder($"- name: {alertCase.Name}\n  interval: 1m\n  input_series:\n");
-        foreach (MetricSample sample in series)
+
+        // Buckets and status codes are most of the series. Only the idle case needs those that stand still.
+        foreach (MetricSample sample in series.Where(one => one.Labels.Count == 0 || alertCase.Changes is [] || alertCase.ChangeOf(one) is not null))
         {
             text.Append($"  - series: '{sample.Series}'\n    values: '{alertCase.ValuesOf(sample)}'\n");
         }
@@ -61,7 +63,7 @@ public sealed class AlertTests : ClusterTest
     {
         ServerCluster cluster = await StartAsync(new ClusterOptions());
         ClusterMember leader = await cluster.LeaderAsync();
-        return await Eventually.GetAsync("an idle follower", async () =>
+        Exposition idle = await Eventually.GetAsync("an idle follower", async () =>
         {
             Exposition seen = await Exposition.OfAsync(cluster.Members.First(member => member != leader).Process.Http);
             bool isIdle = seen.Value("etcd_server_has_leader") == 1
@@ -70,5 +72,7 @@ public sealed class AlertTests : ClusterTest
                 && seen.Of("etcd_network_active_peers").Count(link => link.Value == "1") == 2;
             return isIdle ? seen : null;
         });
+        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
+        return idle;
     }
 }
