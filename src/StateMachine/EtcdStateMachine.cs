@@ -98,7 +98,7 @@ public sealed class EtcdStateMachine
     public long QuotaUsedBytes => _quota.UsedBytes;
 
     /// <summary>The part of <see cref="QuotaUsedBytes"/> that leases take. Takes no lock.</summary>
-    public long QuotaLeaseBytes => Leases.RecentCounts.Leases * Quota.CostOf(new InternalRaftRequest { LeaseGrant = new() });
+    public long QuotaLeaseBytes => Leases.RecentCounts.Leases * Growth.LeaseBytes;
 
     /// <summary>The quota in bytes; 0 if there is no limit.</summary>
     public long QuotaBytes => _quota.LimitBytes;
