@@ -6,7 +6,6 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Testing.Disk;
 using WebEtcd.Testing.State;
 
@@ -117,7 +116,7 @@ public sealed class TornBatchTests
     }
 
     private static NodeStorage Open(SimulatedDisk disk) => NodeStorage.Open(
-        new StorageOptions { DataDirectory = "/data", WalSegmentBytes = 1 << 16, InlineBackgroundWork = true },
+        new StorageOptions { DataDirectory = "/data", WalSegmentBytes = 1 << 16 },
         disk,
         TimeProvider.System,
         new DeferredStorageObserver(new NodeMeters()));

@@ -20,8 +20,7 @@ internal sealed class Output
 /// </summary>
 internal sealed class WorldMember
 {
-    private static readonly LogRules Rules = new();
-
+    private readonly LogRules _rules;
     private readonly GroupSettings _settings;
     private readonly Transcript? _transcript;
     private readonly ChosenRandom _random = new();
@@ -33,6 +32,7 @@ internal sealed class WorldMember
     {
         Id = id;
         _settings = settings;
+        _rules = settings.WaitsInElections ? new LogRules() : new WithoutElectionWait();
         _transcript = transcript;
         Disk = new MemberDisk(settings.FirstLogOf(id));
         Start();
@@ -210,7 +210,7 @@ internal sealed class WorldMember
     private void Begin(Ready ready, Output output)
     {
         _transcript?.Add(ready);
-        DiskWait wait = Rules.WaitBefore(ready, State.Hard);
+        DiskWait wait = _rules.WaitBefore(ready, State.Hard);
         State = State with { Hard = ready.HardState ?? State.Hard, Role = ready.SoftState?.Role ?? State.Role };
         if (ready.Snapshot is { } snapshot)
         {
@@ -221,8 +221,7 @@ internal sealed class WorldMember
         Disk.Enqueue(ready, Log.LastIndex);
         Log.Append(ready.Entries);
         Log.SetHardState(State.Hard);
-        bool waits = wait == DiskWait.Election ? _settings.WaitsInElections : wait != DiskWait.None;
-        if (waits && Disk.UnsyncedRecords > 0)
+        if (wait != DiskWait.None && Disk.UnsyncedRecords > 0)
         {
             _waiting = ready;
             return;
@@ -236,7 +235,7 @@ internal sealed class WorldMember
     {
         foreach ((Message message, bool isPromise) in Transcript.MessagesOf(ready))
         {
-            if (!Rules.Holds(message, isPromise) || !Disk.TryHold(message))
+            if (!_rules.Holds(message, isPromise) || !Disk.TryHold(message))
             {
                 output.Messages.Add(message);
             }
@@ -284,6 +283,12 @@ internal sealed class WorldMember
     {
         _ownMessages.ForEach(Step);
         _ownMessages.Clear();
+    }
+
+    private sealed class WithoutElectionWait : LogRules
+    {
+        public override DiskWait WaitBefore(Ready ready, HardState previous) =>
+            base.WaitBefore(ready, previous) is not DiskWait.Election and var wait ? wait : DiskWait.None;
     }
 
     /// <summary>Depends on the input alone, so two cores may differ in how often they draw.</summary>
