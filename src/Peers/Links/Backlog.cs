@@ -46,7 +46,8 @@ internal sealed class Backlog(long bypassMs)
 
     private long _written;
     private long _endOfLargeMessage;
-    private long _sentAtLastReport;
+    private long _writtenAtLastReport;
+    private long _queuedAtLastReport;
     private long _loadedAtMs = long.MinValue;
     private (long Bytes, long Ms)? _stepStart;
     private long _bypassUntilMs = long.MinValue;
@@ -72,11 +73,13 @@ internal sealed class Backlog(long bypassMs)
     public BacklogState OnReport(long received, long nowMs, long queued = 0)
     {
         // Bytes that were sent after the last report may only be on their way.
-        long waiting = _sentAtLastReport - received;
-        long written = Interlocked.Read(ref _written);
-        _sentAtLastReport = written + queued;
-        _loadedAtMs = written - received > LoadBytes ? nowMs : _loadedAtMs;
-        if (waiting <= (received < Interlocked.Read(ref _endOfLargeMessage) ? LargeMessageBytes : SmallMessagesBytes))
+        long waiting = _writtenAtLastReport - received;
+        bool isLong = waiting + _queuedAtLastReport > SmallMessagesBytes
+            || (waiting > LargeMessageBytes && received < Interlocked.Read(ref _endOfLargeMessage));
+        _writtenAtLastReport = Interlocked.Read(ref _written);
+        _queuedAtLastReport = queued;
+        _loadedAtMs = _writtenAtLastReport - received > LoadBytes ? nowMs : _loadedAtMs;
+        if (!isLong)
         {
             _stepStart = null;
             return BacklogState.Short;
