@@ -234,7 +234,7 @@ internal sealed class WorldSettings
         + $"pre-vote {PreVote}, power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
         + $"late reads {LateReadPerMille}, crowd every {CrowdEveryUs} us, depose {DeposeWeight}, earlier releases {HasEarlierReleases}");
 
-    private static bool HasPreVote(int seed) => seed % 5 != 0;
+    private static bool HasPreVote(int seed) => seed % 5 != 2;
 
     private static int Weight(Random random) => random.Next(3) == 0 ? 0 : random.Next(1, 10);
 }
