@@ -41,7 +41,7 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
     private readonly Dictionary<Source, (double Failures, long At)> _connectionCounts = [];
     private readonly HashSet<string> _wrongGuesses = new(StringComparer.Ordinal);
     private readonly byte[] _digestKey = RandomNumberGenerator.GetBytes(32);
-    private long? _warnedAt;
+    private readonly Dictionary<EtcdError, long> _warnedAt = [];
 
     public static bool IsThrottle(EtcdError error) => error == UserThrottled || error == AddressThrottled;
 
@@ -103,10 +103,12 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
             return;
         }
 
-        if (logger is not null && (_warnedAt is not { } warnedAt || time.GetElapsedTime(warnedAt) >= WarningInterval))
+        // Each limit has its own interval, so that one throttled program does not hide the lockout of a whole proxy.
+        bool isWarningDue = !_warnedAt.TryGetValue(refusal, out long warnedAt) || time.GetElapsedTime(warnedAt) >= WarningInterval;
+        if (logger is not null && isWarningDue)
         {
             // Without the user's name, which may be a mistyped password.
-            _warnedAt = time.GetTimestamp();
+            _warnedAt[refusal] = time.GetTimestamp();
             LogThrottled(logger, source.Client, source.User is null ? "any user" : "one user");
         }
 

@@ -136,7 +136,7 @@ public static class ClusterChecks
         MemberView[] writing = [.. seen.Reporting.Where(HasWrites)];
         if (writing.Length == 0 || seen.Leader is null)
         {
-            return new("There were no writes in the last seconds to measure");
+            return new("No write was seen to complete under a leader in the last seconds");
         }
 
         TimeSpan median = writing.Max(member => member.Traffic.WriteLatency.P50);

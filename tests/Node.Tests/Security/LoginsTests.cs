@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Consensus;
@@ -5,6 +6,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Auth;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
 
@@ -52,6 +54,25 @@ public sealed class LoginsTests
         Assert.Equal(EtcdErrors.TooManyRequests, refusal with { Detail = null });
         Assert.StartsWith("Too many logins as this user have failed", ErrorText.Of(refusal), StringComparison.Ordinal);
         Assert.Null(RefusalOf(failures, "root", new CallContext { Peer = "10.0.0.1:1" }));
+    }
+
+    [Fact]
+    public void Each_limit_is_logged_once_a_minute()
+    {
+        using CapturedLogs logs = new();
+        using LoggerFactory factory = new([logs]);
+        FailedLogins failures = new(new ManualTime(), factory.CreateLogger<FailedLogins>());
+        for (int i = 0; i < 2 * FailedLogins.MaxFailuresOfAddress; i++)
+        {
+            failures.RecordFailure("root", Forwarded("10.0.0.1"), $"guess {i}");
+            RefusalOf(failures, "root", Forwarded("10.0.0.1"));
+            RefusalOf(failures, "bob", Forwarded("10.0.0.2"));
+        }
+
+        Assert.Collection(
+            logs.Lines,
+            line => Assert.Contains("10.0.0.1", line.Text, StringComparison.Ordinal),
+            line => Assert.Contains("127.0.0.1", line.Text, StringComparison.Ordinal));
     }
 
     [Fact]
