@@ -109,7 +109,8 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         }
 
         string? ofChains = Scope == CheckScope.All ? reports.Select(static report => report.Failure).FirstOrDefault(static text => text is not null) : null;
-        string? failure = obstacle is null ? ofChains : $"--at latest {obstacle}";
+        string cause = latest.Outcome == LatestOutcome.Incomplete && ofChains is not null ? $"; {ofChains}" : "";
+        string? failure = obstacle is null ? ofChains : $"--at latest {obstacle}{cause}";
         return new ChainReport(string.Join('\n', lines), reports.Exists(static report => report.IsRestorable), failure);
     }
 

@@ -98,13 +98,16 @@ internal sealed class RestorePointFinder(
         }
 
         RevisionTime found = choice.Revisions[0];
-        if (TimeRules.IsBeforeGap(found.Revision, periods, chain.End.Revision))
+        CoveredPeriod period = choice.Period!;
+        if (TimeRules.IsBeforeGap(found.Revision, periods, chain.End.Revision) && !TimeRules.SurelyReaches(period, found, timeMs))
         {
+            // The revision alone would undo the later changes of users and leases.
+            var end = new RestoreMoment(found.Revision) { Index = period.End.Index };
             throw new IOException(
                 string.Concat(reader.Failures.Select(unread => $"{unread.Message}\n"))
                 + $"Cannot tell which revision was current at {BackupPosition.TextOf(timeMs)}, "
-                + $"because a gap follows {Describe(found)}. Give that revision with --at to restore it.\n"
-                + PlaceText.ListChoices([commandOf(chain, new RestoreMoment(found.Revision))]));
+                + $"because a gap follows {Describe(found)}. This restores the last state before the gap:\n"
+                + PlaceText.ListChoices([commandOf(chain, end)]));
         }
 
         foreach (UnusableFileException failure in reader.Failures)
@@ -117,6 +120,6 @@ internal sealed class RestorePointFinder(
             remark($"After {Describe(jump.From)}, the clock has jumped over this time. That revision is not used.");
         }
 
-        return RestorePlan.ToTime(choice.Period!, found.Revision, timeMs);
+        return RestorePlan.ToTime(period, found.Revision, timeMs);
     }
 }

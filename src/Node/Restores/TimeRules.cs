@@ -91,6 +91,15 @@ internal static class TimeRules
         revision < lastRevision
         && !periods.Any(times => times.Period.Start.Revision <= revision && revision < times.Period.End.Revision);
 
+    /// <summary>
+    /// Whether a period reaches the time however far its writer's clock is ahead. The piece that has the revision was
+    /// named after that revision was made, so the difference of their times is the most that this clock can be ahead.
+    /// </summary>
+    public static bool SurelyReaches(CoveredPeriod period, RevisionTime last, long timeMs) =>
+        last.Revision > period.Start.Revision
+        && period.Pieces.FirstOrDefault(piece => piece.To.Revision >= last.Revision) is { } first
+        && timeMs - last.TimeMs <= period.End.TimeMs - first.To.TimeMs;
+
     /// <summary>A span between the first and the last time of the chain may be a real pause, however long.</summary>
     private static bool IsJump(RevisionSpan span, IReadOnlyList<PeriodTimes> periods) =>
         span.LengthMs >= MinJumpMs

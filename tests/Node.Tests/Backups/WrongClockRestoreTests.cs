@@ -52,9 +52,18 @@ public sealed class WrongClockRestoreTests : IDisposable
         string piece = FindPieceOf(revision: 4);
         await File.WriteAllTextAsync(piece, "damaged", TestContext.Current.CancellationToken);
         Assert.Contains($"{piece} is damaged", await RestoreAsync(1, marks[2].At), StringComparison.Ordinal);
-        Assert.Matches("(?s)a gap follows revision 3 .*--at 3 ", await RestoreAsync(1, marks[1].At));
+        Assert.Matches("(?s)a gap follows revision 3 .*--at 3@", await RestoreAsync(1, marks[1].At));
         await RestoreAsync(0, marks[0].At);
         await RequireStateAsync(marks[0].State);
+    }
+
+    [Fact]
+    public async Task The_check_names_the_files_beside_a_gap_before_the_last_piece()
+    {
+        await using BackedUpNode member = await StartMemberAsync();
+        await WriteAsync(member, 0, 0, 0);
+        File.Delete(FindPieceOf(revision: 3));
+        Assert.Matches(@"has a gap between .*\.changes and .*\.changes", await RunAsync(4, "list", Place, "--check=all"));
     }
 
     [Fact]

@@ -44,6 +44,20 @@ public sealed class TimeRulesTests
     public void A_long_pause_is_no_jump_if_the_chain_reaches_its_end(string expected, int last) =>
         Assert.Equal(expected, Choose(Year - 50, [0, 10, Year, Year - 100, last, last]));
 
+    /// <summary>Revision 2 is made at minute 10, and saved at 11. An idle piece follows until minute 20.</summary>
+    [Theory]
+    [InlineData(0, 19, true)]
+    [InlineData(0, 20, false)]
+    [InlineData(30, 19, true)]
+    [InlineData(30, 25, false)]
+    public void A_writer_that_is_ahead_does_not_lengthen_a_period(int ahead, int wanted, bool isReached)
+    {
+        BackupPosition[] ends = [new(1, 1, MsOf(ahead)), new(2, 2, MsOf(ahead + 11)), new(3, 2, MsOf(ahead + 20))];
+        ChainFile[] pieces = [.. ends.Zip(ends[1..], (from, to) => new ChainFile(9, from, to, 1, IsEncrypted: false))];
+        var period = new CoveredPeriod([pieces[0] with { To = ends[0], Backup = "full.db" }], pieces);
+        Assert.Equal(isReached, TimeRules.SurelyReaches(period, new RevisionTime(2, MsOf(10)), MsOf(wanted)));
+    }
+
     private static long MsOf(int minutes) => 60_000L * ((2 * Year) + minutes);
 
     private static string Choose(int wanted, int[] times)
