@@ -23,7 +23,11 @@ internal static class PageSession
     private const string AddressClaim = "webetcd:address";
     private const string ZoneClaim = "webetcd:zone";
 
-    /// <summary>Whether the request may open pages. Puts the token, and the address and time zone of the browser, into the claims that <see cref="TokenOf(ClaimsPrincipal)"/>, <see cref="AddressOf(ClaimsPrincipal)"/> and <see cref="ZoneOf"/> read.</summary>
+    /// <summary>
+    /// Whether the request may open pages.
+    /// Puts the token, and the address and time zone of the browser, into the claims that
+    /// <see cref="TokenOf(ClaimsPrincipal)"/>, <see cref="AddressOf(ClaimsPrincipal)"/> and <see cref="ZoneOf"/> read.
+    /// </summary>
     public static async ValueTask<bool> AuthenticateAsync(HttpContext http)
     {
         Claim[] browser = [new Claim(AddressClaim, AddressOf(http)), new Claim(ZoneClaim, http.Request.Cookies[LocalTime.Cookie] ?? "")];

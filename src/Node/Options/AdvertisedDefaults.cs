@@ -41,7 +41,7 @@ internal static class AdvertisedDefaults
     private static Uri WithoutWildcard(Uri url) =>
         IsWildcard(url) ? new Uri($"{url.Scheme}://{FindOwnAddress()?.ToString() ?? "localhost"}:{url.Port}") : url;
 
-    /// <summary>The IPv4 address of the first interface with a gateway; null if there is none, or if the system hides it.</summary>
+    /// <summary>The IPv4 address of the first interface with a gateway; null if the system lists no such interface.</summary>
     private static IPAddress? FindOwnAddress()
     {
         try

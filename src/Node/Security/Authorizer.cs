@@ -135,7 +135,10 @@ internal sealed class Authorizer(
     /// <summary>Whether users and roles have not changed since this state.</summary>
     public bool IsCurrent(AuthState state) => ReferenceEquals(state, auth.State);
 
-    /// <summary>Checks the caller like <see cref="ReadAsync"/>, but reads nothing. Renewals of leases use it, so it does not wait to confirm a named token.</summary>
+    /// <summary>
+    /// Checks the caller like <see cref="ReadAsync"/>, but reads nothing.
+    /// Renewals of leases use it, so it does not wait to confirm a named token.
+    /// </summary>
     /// <exception cref="EtcdException">The check rejected the caller.</exception>
     public async ValueTask RequireAsync<TArgument>(CallContext context, TArgument argument, Func<TArgument, AuthState, AuthIdentity, EtcdError?> check) =>
         await CheckAndReadAsync(context, argument, check, static (_, _) => true, catchesUp: false);

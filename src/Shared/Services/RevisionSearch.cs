@@ -30,7 +30,9 @@ public static class RevisionSearch
 
         if (!TimeText.TryParse(text, now, out DateTimeOffset time))
         {
-            throw new EtcdException(StatusCode.InvalidArgument, $"“{text}” is neither a revision nor a time: {TimeText.Advise(text, now)}.{(format is null ? " Times are UTC where no zone is written." : "")}");
+            throw new EtcdException(
+                StatusCode.InvalidArgument,
+                $"“{text}” is neither a revision nor a time: {TimeText.Advise(text, now)}.{(format is null ? " Times are UTC where no zone is written." : "")}");
         }
 
         format ??= FormatUtc;

@@ -173,7 +173,8 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    public void The_invariant_holds_among_random_faults() => Assert.All(Enumerable.Range(SeedRange.First, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
+    public void The_invariant_holds_among_random_faults() => Assert.All(
+        Enumerable.Range(SeedRange.First, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
     {
         var run = new DistanceRun(voters: seed % 3 == 0 ? 5 : 3, seed);
         if (seed % 2 == 0)

@@ -12,7 +12,7 @@ internal sealed record ChainStanding(BackupChain Chain)
     /// <summary>The chain that has replaced this one, because it has all its writes.</summary>
     public BackupChain? Container { get; init; }
 
-    /// <summary>The last state that the chain restores. Null if there is none, or if the chain is replaced.</summary>
+    /// <summary>The last state that the chain restores. Null if the chain restores no state, or is replaced.</summary>
     public ChainOffer? Offer { get; init; }
 
     public bool IsKeyMismatch { get; init; }
