@@ -22,7 +22,7 @@ internal static class Differential
         }
         catch (Exception error) when (error is RaftInvariantException or FormatException)
         {
-            transcript.Add(error.GetType().Name);
+            transcript.Add(string.Intern(error.GetType().Name));
         }
 
         return transcript.Lines?.ToArray() ?? [$"{transcript.Hash}"];

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Raft.Tests.Worlds;
@@ -23,8 +24,8 @@ internal sealed class Transcript(bool keepsLines) : IRaftTrace
 
     public void Add(string label, params ReadOnlySpan<ulong> values)
     {
-        // This hash code is the same only within one process, which is where two cores are compared.
-        _hash.Add(label.GetHashCode(StringComparison.Ordinal));
+        // Labels are interned, so both cores see the same object. Its hash code is cheaper than that of its text.
+        _hash.Add(RuntimeHelpers.GetHashCode(label));
         foreach (ulong value in values)
         {
             _hash.Add(value);
