@@ -6,7 +6,14 @@ public sealed class RaftConfig
     /// <summary>Id of this member; not 0.</summary>
     public required ulong Id { get; init; }
 
-    public required ILogStorage Storage { get; init; }
+    /// <summary>The recovered log. From now on only the node adds or replaces its entries.</summary>
+    public required EntryStore Log { get; init; }
+
+    /// <summary>The term, vote and commit index on the disk; empty for a member that has never run.</summary>
+    public required HardState HardState { get; init; }
+
+    /// <summary>The configuration of the state machine at the start.</summary>
+    public required ConfState Members { get; init; }
 
     /// <summary>Random source for election timeouts. The owner seeds it, so that a run can be repeated.</summary>
     public required Random Random { get; init; }
@@ -44,27 +51,22 @@ public sealed class RaftConfig
     /// <summary>Receives the events of the protocol; null for none.</summary>
     public IRaftTrace? Trace { get; init; }
 
-    /// <summary>All errors in the settings; empty if they are valid.</summary>
-    public IReadOnlyList<string> Validate()
+    /// <summary>Describes each setting with which a member could not work.</summary>
+    internal string[] FindProblems()
     {
-        var errors = new List<string>();
-        Check(Id != 0, $"Id {Id} is reserved");
-        Check(Storage is not null, "Storage is missing");
-        Check(Random is not null, "Random is missing");
-        Check(HeartbeatTicks > 0, $"HeartbeatTicks must be greater than 0, not {HeartbeatTicks}");
-        Check(ElectionTicks > HeartbeatTicks, $"ElectionTicks ({ElectionTicks}) must be greater than HeartbeatTicks ({HeartbeatTicks})");
-        Check(MaxInflightMessages > 0, $"MaxInflightMessages must be greater than 0, not {MaxInflightMessages}");
-        Check(
-            MaxInflightBytes == 0 || MaxInflightBytes >= MaxSizePerMessage,
-            $"MaxInflightBytes ({MaxInflightBytes}) must not be smaller than MaxSizePerMessage ({MaxSizePerMessage})");
-        return errors;
-
-        void Check(bool isValid, string error)
-        {
-            if (!isValid)
-            {
-                errors.Add(error);
-            }
-        }
+        (bool Holds, string Problem)[] requirements =
+        [
+            (Log is not null, "Log is missing"),
+            (Members is not null, "Members is missing"),
+            (Random is not null, "Random is missing"),
+            (Id != 0, "Id is 0, which stands for no member"),
+            (HeartbeatTicks > 0, $"HeartbeatTicks is {HeartbeatTicks}, but an interval takes at least one tick"),
+            (HeartbeatTicks < ElectionTicks,
+                $"ElectionTicks is {ElectionTicks}, so followers time out between heartbeats {HeartbeatTicks} apart"),
+            (MaxInflightMessages > 0, $"MaxInflightMessages is {MaxInflightMessages}, so the window holds no append"),
+            (MaxInflightBytes == 0 || MaxInflightBytes >= MaxSizePerMessage,
+                $"MaxInflightBytes is {MaxInflightBytes}, so the window holds no append of {MaxSizePerMessage} bytes"),
+        ];
+        return [.. requirements.Where(requirement => !requirement.Holds).Select(requirement => requirement.Problem)];
     }
 }

@@ -49,5 +49,5 @@ public sealed record RaftStatus(
     /// <summary>Value of <see cref="SilentTicks"/> at which this member starts an election; 0 if it leads or cannot start one.</summary>
     public int ElectionTimeoutTicks { get; init; }
 
-    private static readonly IReadOnlyDictionary<ulong, bool> EmptyVotes = new Dictionary<ulong, bool>();
+    internal static readonly IReadOnlyDictionary<ulong, bool> EmptyVotes = new Dictionary<ulong, bool>();
 }

@@ -150,7 +150,7 @@ public sealed class CheckpointRuleTests
             await storage.CheckpointAsync(80, 2, 2, new byte[1]);
         }
 
-        long entryBytes = MemoryLogStorage.BytesOf(new Entry(1, 1, EntryType.Normal, new byte[200]));
+        long entryBytes = EntryStore.BytesOf(new Entry(1, 1, EntryType.Normal, new byte[200]));
         foreach ((int memoryEntries, int startIndex) in ((int, int)[])[(1000, 0), (30, 70), (5, 80)])
         {
             using NodeStorage again = _member.Open(options with { LogMemoryBytes = memoryEntries * entryBytes });

@@ -8,7 +8,7 @@ namespace WebEtcd.Node.Consensus;
 /// Raft thread only.
 /// </summary>
 /// <param name="keptEntries">How many entries to keep although all members have them, for the page that shows the log.</param>
-internal sealed class LogTrimmer(MemoryLogStorage log, MemoryShare share, ulong keptEntries)
+internal sealed class LogTrimmer(EntryStore log, MemoryShare share, ulong keptEntries)
 {
     private const long MaxKeptBytes = 4 << 20;
 
@@ -20,7 +20,7 @@ internal sealed class LogTrimmer(MemoryLogStorage log, MemoryShare share, ulong 
         if (log.Bytes > share.LimitBytes)
         {
             // Frees an eighth at once, because each removal moves the list of entries.
-            log.CompactToSize(share.LimitBytes / 8 * 7, appliedIndex);
+            log.DropToFit(share.LimitBytes / 8 * 7, appliedIndex);
         }
 
         share.Report(log.Bytes);
@@ -53,6 +53,6 @@ internal sealed class LogTrimmer(MemoryLogStorage log, MemoryShare share, ulong 
             lastDropped--;
         }
 
-        log.Compact(lastDropped);
+        log.DropThrough(lastDropped);
     }
 }

@@ -12,7 +12,8 @@ namespace WebEtcd.Node.Consensus;
 /// </summary>
 /// <param name="share">Counts the batches that wait for the disk.</param>
 internal sealed class LogWriter(
-    NodeStorage storage, MemoryLogStorage log, ConsensusState state, LogRules rules, MemoryShare share, LogTimes times, MonotonicClock clock)
+    NodeStorage storage, EntryStore log, HardState recovered, ConsensusState state, LogRules rules,
+    MemoryShare share, LogTimes times, MonotonicClock clock)
 {
     /// <summary>Memory of a batch besides its entries.</summary>
     private const int BatchOverheadBytes = 256;
@@ -25,6 +26,9 @@ internal sealed class LogWriter(
     private long _unsyncedBytes;
     private long _countedBytes;
 
+    /// <summary>The hard state that the disk has once all batches so far are written.</summary>
+    public HardState QueuedHardState { get; private set; } = recovered;
+
     /// <summary>Whether the caller should <see cref="Flush"/> after this step. While <see cref="HasFlushed"/>, another step comes first.</summary>
     public bool NeedsFlush => !HasFlushed && (_unsynced.Count > 0 || storage.DurableBatch < _dueCommitBatch);
 
@@ -34,7 +38,7 @@ internal sealed class LogWriter(
     /// <summary>Whether a flush has ended that <see cref="Release"/> has not seen.</summary>
     public bool HasFlushed => _unsynced.TryPeek(out UnsyncedBatch oldest) && oldest.Number <= storage.DurableBatch;
 
-    /// <summary>Queues the entries and the hard state. The log in memory has them at once, so that they can be sent, compared and applied.</summary>
+    /// <summary>Queues the entries and the hard state. The log in memory must still end with this batch.</summary>
     public void HandOff(Ready ready)
     {
         if (ready.Entries.Count == 0 && ready.HardState is null)
@@ -48,7 +52,6 @@ internal sealed class LogWriter(
         if (ready.Entries.Count > 0)
         {
             ulong first = ready.Entries[0].Index;
-            log.Append(ready.Entries);
             times.Appended(new AppendedBatch(first, log.LastIndex, Stopwatch.GetTimestamp(), state.Role == RaftRole.Leader));
 
             // Only the first batch of a term replaces entries. A new term waits for the disk, at the latest right after this hand-off.
@@ -56,13 +59,13 @@ internal sealed class LogWriter(
             PublishDurable(Math.Min(state.DurableIndex, first - 1));
             for (int i = 0; i < ready.Entries.Count; i++)
             {
-                bytes += MemoryLogStorage.BytesOf(ready.Entries[i]);
+                bytes += EntryStore.BytesOf(ready.Entries[i]);
             }
         }
 
         if (ready.HardState is { } hardState)
         {
-            log.SetHardState(hardState);
+            QueuedHardState = hardState;
         }
 
         if (ready.MustSync)

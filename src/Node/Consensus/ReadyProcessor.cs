@@ -12,7 +12,7 @@ namespace WebEtcd.Node.Consensus;
 internal sealed class ReadyProcessor(
     LogWriter writer,
     LogRules rules,
-    MemoryLogStorage log,
+    EntryStore log,
     LogTrimmer logTrimmer,
     ApplyLoop applyLoop,
     ConfChangeApplier confChanges,
@@ -54,7 +54,7 @@ internal sealed class ReadyProcessor(
         while (node.HasReady)
         {
             Ready ready = node.Ready();
-            DiskWait wait = rules.WaitBefore(ready, previous: log.InitialState().HardState);
+            DiskWait wait = rules.WaitBefore(ready, previous: writer.QueuedHardState);
             PublishState(ready, node.HardState);
             if (ready.Snapshot is { } snapshot)
             {

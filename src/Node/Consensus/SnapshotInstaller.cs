@@ -13,7 +13,6 @@ namespace WebEtcd.Node.Consensus;
 internal sealed class SnapshotInstaller(
     NodeStorage storage,
     EtcdStateMachine stateMachine,
-    MemoryLogStorage log,
     ApplyLoop applyLoop,
     ConsensusState state,
     Divergence divergence,
@@ -80,7 +79,7 @@ internal sealed class SnapshotInstaller(
         }
     }
 
-    /// <summary>Installs the snapshot that Raft has accepted. Raft thread only.</summary>
+    /// <summary>Installs the snapshot that has already replaced the log in memory. Raft thread only.</summary>
     public void Install(Snapshot snapshot, HardState hardState)
     {
         (IncomingSnapshot data, PreparedRestore preparedState) = _received is { } received && received.Data.Manifest.AppliedIndex == snapshot.Metadata.Index
@@ -92,9 +91,6 @@ internal sealed class SnapshotInstaller(
         applyLoop.RunExclusive(() =>
         {
             storage.InstallSnapshot(data, hardState);
-
-            // The log goes first, because the restore may need its memory.
-            log.ApplySnapshot(snapshot);
             stateMachine.Restore(preparedState, clock.NowMs);
             state.AppliedIndex = data.Manifest.AppliedIndex;
             _hasInstalled = true;

@@ -10,7 +10,7 @@ namespace WebEtcd.Node.Consensus;
 /// the message, so that it sends nothing to append and confirms no read, and tells the follower with a rejecting heartbeat.
 /// Earlier releases neither send nor read these fields. Raft thread only.
 /// </summary>
-internal sealed class TermMarks(EtcdStateMachine stateMachine, MemoryLogStorage log, IPeerTransport peers, Divergence divergence)
+internal sealed class TermMarks(EtcdStateMachine stateMachine, IPeerTransport peers, Divergence divergence)
 {
     public void AddTo(Message message)
     {
@@ -34,8 +34,10 @@ internal sealed class TermMarks(EtcdStateMachine stateMachine, MemoryLogStorage 
             return true;
         }
 
+        // No follower can have an entry that Raft has not handed out yet.
         var theirs = new TermMark(message.Commit, message.Vote);
-        if (theirs.Index <= log.LastIndex && !stateMachine.Terms.Contradicts(theirs, stateMachine.AppliedIndex))
+        if (theirs.Index <= node.LastHandedOutIndex
+            && !stateMachine.Terms.Contradicts(theirs, stateMachine.AppliedIndex))
         {
             return true;
         }

@@ -57,7 +57,7 @@ internal sealed record StateParts(
 internal sealed record ConsensusParts(
     ConsensusState State,
     RaftNode Raft,
-    MemoryLogStorage Log,
+    EntryStore Log,
     LogWriter Writer,
     RaftLoop Loop,
     RaftDriver Driver,
@@ -221,7 +221,8 @@ internal sealed class NodeRuntime : IDisposable
         var state = new ConsensusState { Pressure = storage.Pressure, Leader = presence, DiskHold = new DiskHold(clock, options.Raft.ElectionTimeoutMs) };
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
         EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory);
-        MemoryLogStorage log = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
+        RecoveredLog recovered = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
+        EntryStore log = recovered.Entries;
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;
         state.DurableIndex = log.LastIndex;
@@ -276,9 +277,9 @@ internal sealed class NodeRuntime : IDisposable
         };
 
         // Other members.
-        var snapshotInstaller = new SnapshotInstaller(storage, machine, log, apply, state, divergence, clock, events);
+        var snapshotInstaller = new SnapshotInstaller(storage, machine, apply, state, divergence, clock, events);
         var peerCalls = new PeerCalls();
-        log.Term(log.LastIndex, out ulong lastLogTerm);
+        ulong lastLogTerm = log.FindTerm(log.LastIndex) ?? 0;
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
         capture.Requested = RunBetweenBatchesSoon;
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
@@ -329,8 +330,9 @@ internal sealed class NodeRuntime : IDisposable
         var leaseLeadership = new LessorLeadership(machine.Leases, clock, options.Raft.ElectionTimeoutMs);
         var commitMessages = new DeferredCommitMessages(clock);
         var logTrimmer = new LogTrimmer(log, memory.Log, storage.CatchUpEntries);
-        var marks = new TermMarks(machine, log, transport, divergence);
-        var writer = new LogWriter(storage, log, state, environment.LogRules, memory.Peers, times, clock);
+        var marks = new TermMarks(machine, transport, divergence);
+        var writer = new LogWriter(
+            storage, log, recovered.HardState, state, environment.LogRules, memory.Peers, times, clock);
         var processor = new ReadyProcessor(
             writer, environment.LogRules, log, logTrimmer, apply, confChanges, reads, tracker, state,
             leaseLeadership, transport, commitMessages, snapshotInstaller, marks, times);
@@ -339,7 +341,7 @@ internal sealed class NodeRuntime : IDisposable
         var eventText = new RaftEventText(identity.MemberId, memberNames.Of) { HasResignedIn = term => state.Resignation?.Term == term };
         var trace = new RaftEvents(events, eventText, options.Raft.HeartbeatIntervalMs, clock.Time);
         peerInbox.LeaderEnded = trace.LeaderEnded;
-        var raft = new RaftNode(RaftConfigOf(options, environment, identity, log, memory, machine.AppliedIndex, random, trace));
+        var raft = new RaftNode(RaftConfigOf(options, environment, identity, recovered, memory, machine.AppliedIndex, random, trace));
         void OnTick(long dueTicks)
         {
             reads.Retry();
@@ -383,11 +385,13 @@ internal sealed class NodeRuntime : IDisposable
     }
 
     private static RaftConfig RaftConfigOf(
-        NodeOptions options, NodeEnvironment environment, NodeIdentity identity, MemoryLogStorage log, MemoryBudget memory,
+        NodeOptions options, NodeEnvironment environment, NodeIdentity identity, RecoveredLog log, MemoryBudget memory,
         ulong applied, Random random, IRaftTrace trace) => new()
     {
         Id = identity.MemberId,
-        Storage = log,
+        Log = log.Entries,
+        HardState = log.HardState,
+        Members = log.Members,
         Random = random,
         Applied = applied,
         ElectionTicks = options.Raft.ElectionTimeoutMs / options.Raft.HeartbeatIntervalMs,

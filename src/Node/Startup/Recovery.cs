@@ -13,6 +13,9 @@ using WatchOptions = WebEtcd.StateMachine.Watch.WatchOptions;
 
 namespace WebEtcd.Node.Startup;
 
+/// <summary>The stored state with which Raft starts.</summary>
+internal sealed record RecoveredLog(EntryStore Entries, HardState HardState, ConfState Members);
+
 /// <summary>Restores the state machine and the in-memory log from the data directory. A new directory gets its identity and first entries.</summary>
 internal static class Recovery
 {
@@ -104,7 +107,7 @@ internal static class Recovery
 
     /// <summary>The in-memory log with the entries on disk. The log of a founding member begins with the entries that add the founders.</summary>
     /// <param name="forcedSelf">This member if it forces a new cluster; otherwise null.</param>
-    public static MemoryLogStorage RecoverLog(ClusterStart start, MemberRecord? forcedSelf, NodeStorage storage, EtcdStateMachine stateMachine)
+    public static RecoveredLog RecoverLog(ClusterStart start, MemberRecord? forcedSelf, NodeStorage storage, EtcdStateMachine stateMachine)
     {
         IReadOnlyList<MemberRecord> founders = start.Founders;
         RecoveredState recovered = storage.Recovered;
@@ -141,18 +144,18 @@ internal static class Recovery
             storage.Append(hardState, [], sync: true);
         }
 
-        var log = new MemoryLogStorage(
-            hardState, MembershipEntry.ConfStateOf(stateMachine), recovered.LogStartIndex, recovered.LogStartTerm, BufferPool.OfProcess);
-        log.Append(entries);
-        log.Append(forcedEntries);
+        ConfState members = MembershipEntry.ConfStateOf(stateMachine);
+        var log = new EntryStore(recovered.LogStartIndex, recovered.LogStartTerm, members, BufferPool.OfProcess);
+        log.Write(entries);
+        log.Write(forcedEntries);
         if (recovered is { LogStartIndex: 0, Checkpoint.AppliedIndex: > 0 })
         {
             // The checkpoint may come from a restore, whose keys are in no entry. Without the first entry, a new member gets a snapshot.
-            log.Compact(1);
+            log.DropThrough(1);
         }
 
         recovered.ReleaseEntries();
-        return log;
+        return new RecoveredLog(log, hardState, members);
     }
 }
 

@@ -14,7 +14,7 @@ namespace WebEtcd.Node.StateWorkers;
 internal sealed class CheckpointScheduler(
     NodeStorage storage,
     EtcdStateMachine stateMachine,
-    MemoryLogStorage log,
+    EntryStore log,
     CatchUpHolds holds,
     DriverInbox inbox,
     CompactionWorker compaction,
@@ -74,16 +74,9 @@ internal sealed class CheckpointScheduler(
     /// <summary>Runs on the raft thread. Removes from memory the entries that the write-ahead log no longer has, unless a follower will soon need them.</summary>
     private void DropOldEntries(RaftNode node, ulong checkpointIndex, ConfState members)
     {
-        // A snapshot from the leader may have replaced the log meanwhile, so the indexes are compared with the log below.
+        // A snapshot from the leader may have replaced the log meanwhile. The log ignores indexes that it has passed.
         ulong firstToKeep = holds.FirstToKeep(node.Status(), storage.LogFirstIndex, clock.NowMs);
-        if (checkpointIndex + 1 >= log.FirstIndex && checkpointIndex <= log.LastIndex)
-        {
-            log.CreateSnapshot(checkpointIndex, members, ReadOnlyMemory<byte>.Empty);
-        }
-
-        if (firstToKeep > log.FirstIndex && firstToKeep <= log.LastIndex + 1)
-        {
-            log.Compact(firstToKeep - 1);
-        }
+        log.RecordSnapshot(checkpointIndex, members);
+        log.DropThrough(firstToKeep - 1);
     }
 }

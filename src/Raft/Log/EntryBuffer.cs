@@ -62,7 +62,7 @@ internal sealed class EntryBuffer
     /// <summary>
     /// Makes room for <paramref name="addedCount"/> entries, in a new array if the current array is full or its next slots were written before.
     /// </summary>
-    public void Reserve(int addedCount)
+    private void Reserve(int addedCount)
     {
         int end = _start + Count;
         if (end >= _writtenEnd && end + addedCount <= _entries.Length)
@@ -161,6 +161,4 @@ public sealed class EntrySlice : IReadOnlyList<Entry>
     }
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
-
-    internal EntrySlice TakeFirst(int count) => count == Count ? this : new EntrySlice(_entries, _start, count);
 }

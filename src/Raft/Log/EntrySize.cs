@@ -10,34 +10,25 @@ internal static class EntrySize
 {
     public const ulong NoLimit = ulong.MaxValue;
 
-    public static ulong EncodedBytes(Entry entry)
+    public static ulong EncodedBytes(Entry entry) => EncodedBytes(entry.Term, entry.Index, entry.Type, entry.Data.Length);
+
+    public static ulong EncodedBytes(ulong term, ulong index, EntryType type, int length)
     {
-        int size = 2 + VarintSize(entry.Term) + VarintSize(entry.Index);
-        if (entry.Type != EntryType.Normal)
+        int size = 2 + VarintSize(term) + VarintSize(index);
+        if (type != EntryType.Normal)
         {
             size += 2;
         }
 
-        int length = entry.Data.Length;
         return length == 0 ? (ulong)size : (ulong)(size + 1 + VarintSize((ulong)length)) + (ulong)length;
     }
 
-    public static ulong EncodedBytes(IReadOnlyList<Entry> entries)
+    public static ulong PayloadBytes(IReadOnlyList<ReadOnlyMemory<byte>> payloads)
     {
         ulong size = 0;
-        if (entries is EntrySlice slice)
+        for (int i = 0; i < payloads.Count; i++)
         {
-            foreach (Entry entry in slice.Span)
-            {
-                size += EncodedBytes(entry);
-            }
-
-            return size;
-        }
-
-        for (int i = 0; i < entries.Count; i++)
-        {
-            size += EncodedBytes(entries[i]);
+            size += (ulong)payloads[i].Length;
         }
 
         return size;
@@ -62,27 +53,6 @@ internal static class EntrySize
         }
 
         return size;
-    }
-
-    /// <summary>How many of the first entries fit into <paramref name="maxBytes"/>; at least one if there is any.</summary>
-    public static int CountThatFits(ReadOnlySpan<Entry> entries, ulong maxBytes)
-    {
-        if (entries.Length <= 1 || maxBytes == NoLimit)
-        {
-            return entries.Length;
-        }
-
-        ulong size = EncodedBytes(entries[0]);
-        for (int i = 1; i < entries.Length; i++)
-        {
-            size += EncodedBytes(entries[i]);
-            if (size > maxBytes)
-            {
-                return i;
-            }
-        }
-
-        return entries.Length;
     }
 
     public static int VarintSize(ulong value) => value == 0 ? 1 : (BitOperations.Log2(value) / 7) + 1;

@@ -27,6 +27,12 @@ internal sealed class PackedEntries(ArrayPool<byte> pool)
 
     public int PayloadBytesOf(ulong index) => PlaceOf(index).Length;
 
+    public ulong EncodedBytesOf(ulong index)
+    {
+        Place place = PlaceOf(index);
+        return EntrySize.EncodedBytes(place.Term, index, place.Type, place.Length);
+    }
+
     public Entry Read(ulong index)
     {
         Place place = PlaceOf(index);

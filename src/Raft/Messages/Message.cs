@@ -11,10 +11,6 @@ public enum MessageType
     Snapshot = 7,
     Heartbeat = 8,
     HeartbeatResponse = 9,
-    /// <summary>Report that a message to a member could not be delivered.</summary>
-    Unreachable = 10,
-    /// <summary>Report whether a snapshot was delivered to a member.</summary>
-    SnapshotStatus = 11,
     TransferLeader = 13,
     /// <summary>The leader transfers leadership: the receiver starts an election at once.</summary>
     TimeoutNow = 14,
@@ -65,7 +61,7 @@ public sealed class Message
 /// <summary>Rules for the types of messages.</summary>
 internal static class MessageRules
 {
-    /// <summary>False for the reports of the owner, and for reserved and unknown numbers.</summary>
+    /// <summary>False for reserved and unknown numbers.</summary>
     public static bool IsBetweenMembers(MessageType type) => type is
         (>= MessageType.Propose and <= MessageType.HeartbeatResponse)
         or (>= MessageType.TransferLeader and <= MessageType.PreVoteResponse);
@@ -85,8 +81,9 @@ internal static class MessageRules
     public static bool WaitsForStorage(MessageType type) => type is
         MessageType.AppendResponse or MessageType.VoteResponse or MessageType.PreVoteResponse;
 
-    public static bool IsVote(MessageType type) => type is
-        MessageType.Vote or MessageType.VoteResponse or MessageType.PreVote or MessageType.PreVoteResponse;
+    /// <summary>The messages that count as hearing from the leader (rule 4).</summary>
+    public static bool NamesLeader(MessageType type) => type is
+        MessageType.Append or MessageType.Heartbeat or MessageType.Snapshot;
 }
 
 /// <summary>Checks messages from other members. The rules of the protocol rely on these checks and do not repeat them.</summary>
@@ -99,36 +96,34 @@ internal static class MessageCheck
             return message.Entries.Count > 0 && (message.Type == MessageType.Propose || message.Entries.Count == 1);
         }
 
-        if (message.Term == 0 || message.From == RaftCore.None)
+        if (message.Term == 0 || message.From == 0)
         {
             return false;
         }
 
         return message.Type switch
         {
-            MessageType.Append => HasConsecutiveEntries(message),
+            MessageType.Append => CouldBeInSendersLog(message),
             MessageType.Snapshot => message.Snapshot is not null,
             _ => true,
         };
     }
 
-    /// <summary>Checks that the indexes have no gap, and that the terms never decrease and never exceed the leader's term.</summary>
-    private static bool HasConsecutiveEntries(Message message)
+    /// <summary>Rule 1. Going back from the sender's term to the predecessor, each term limits the one before.</summary>
+    private static bool CouldBeInSendersLog(Message append)
     {
-        ulong index = message.Index;
-        ulong term = message.LogTerm;
-        for (int i = 0; i < message.Entries.Count; i++)
+        ulong ceiling = append.Term;
+        for (int distance = append.Entries.Count; distance > 0; distance--)
         {
-            Entry entry = message.Entries[i];
-            if (entry.Index != index + 1 || entry.Term == 0 || entry.Term < term)
+            Entry entry = append.Entries[distance - 1];
+            if (entry.Index != append.Index + (ulong)distance || entry.Term == 0 || entry.Term > ceiling)
             {
                 return false;
             }
 
-            index = entry.Index;
-            term = entry.Term;
+            ceiling = entry.Term;
         }
 
-        return term <= message.Term;
+        return append.LogTerm <= ceiling;
     }
 }

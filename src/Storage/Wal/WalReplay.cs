@@ -68,10 +68,10 @@ internal sealed class WalReplay(WalSegments segments, WalContents contents, Repl
         RemoveFrom((int)position);
         var entry = new Entry(record.Term, record.Index, (EntryType)record.EntryType, record.Payload);
         _entries.Add(entry);
-        _bytes += MemoryLogStorage.BytesOf(entry);
+        _bytes += EntryStore.BytesOf(entry);
         while (_bytes > limit.MaxBytes && _skipped < _entries.Count && _entries[_skipped].Index <= limit.CheckpointIndex)
         {
-            _bytes -= MemoryLogStorage.BytesOf(_entries[_skipped]);
+            _bytes -= EntryStore.BytesOf(_entries[_skipped]);
             _entries[_skipped++] = Skipped;
         }
     }
@@ -81,7 +81,7 @@ internal sealed class WalReplay(WalSegments segments, WalContents contents, Repl
     {
         for (int i = Math.Max(position, _skipped); i < _entries.Count; i++)
         {
-            _bytes -= MemoryLogStorage.BytesOf(_entries[i]);
+            _bytes -= EntryStore.BytesOf(_entries[i]);
         }
 
         _entries.RemoveRange(position, _entries.Count - position);

@@ -85,7 +85,7 @@ internal sealed class WriteAheadLog : IDisposable
             _tailAddress = result.End.Address,
             _openedAt = result.End.Address,
             DiscardedEnd = discarded,
-            ReplayedBytes = loaded.Entries.Where(entry => entry.Index > limit.CheckpointIndex).Sum(MemoryLogStorage.BytesOf),
+            ReplayedBytes = loaded.Entries.Where(entry => entry.Index > limit.CheckpointIndex).Sum(EntryStore.BytesOf),
         };
     }
 

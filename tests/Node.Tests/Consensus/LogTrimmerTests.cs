@@ -8,9 +8,9 @@ public sealed class LogTrimmerTests
 {
     private const int EntryBytes = 1 << 20;
     private readonly MemoryShare _share = new("log", 8 << 20);
-    private readonly MemoryLogStorage _log = new(default, new ConfState { Voters = [1, 2] }, 0, 0);
+    private readonly EntryStore _log = new(0, 0, new ConfState { Voters = [1, 2] });
 
-    public LogTrimmerTests() => _log.Append([.. Enumerable.Range(1, 20).Select(index => new Entry(1, (ulong)index, EntryType.Normal, new byte[EntryBytes]))]);
+    public LogTrimmerTests() => _log.Write([.. Enumerable.Range(1, 20).Select(index => new Entry(1, (ulong)index, EntryType.Normal, new byte[EntryBytes]))]);
 
     [Theory]
     [InlineData(3, 20, 20, 18)]
@@ -48,8 +48,8 @@ public sealed class LogTrimmerTests
     public void Replaced_entries_are_no_longer_counted()
     {
         var entry = new Entry(2, 1, EntryType.Normal, new byte[10]);
-        _log.Append([entry]);
-        Assert.Equal(MemoryLogStorage.BytesOf(entry), _log.Bytes);
+        _log.Write([entry]);
+        Assert.Equal(EntryStore.BytesOf(entry), _log.Bytes);
     }
 
     private static RaftStatus Status(ulong applied, params ulong[] stored) => new(

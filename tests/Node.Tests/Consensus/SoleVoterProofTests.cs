@@ -49,7 +49,9 @@ public sealed class SoleVoterProofTests
         Id = 1,
         Random = new Random(1),
         Applied = 1,
-        Storage = new MemoryLogStorage(new HardState(1, 0, 1), new ConfState { Voters = voters }, 1, 1),
+        Log = new EntryStore(1, 1, new ConfState { Voters = voters }),
+        HardState = new HardState(1, 0, 1),
+        Members = new ConfState { Voters = voters },
     });
 
     // The member's own vote counts only after it is stored, so the entry comes in a later round.

@@ -19,7 +19,9 @@ public sealed class WaitingProposalsTests : IAsyncDisposable
         Id = Self,
         Random = new Random(1),
         Applied = 1,
-        Storage = new MemoryLogStorage(new HardState(1, 0, 1), new ConfState { Voters = [Self, Other, 3] }, 1, 1),
+        Log = new EntryStore(1, 1, new ConfState { Voters = [Self, Other, 3] }),
+        HardState = new HardState(1, 0, 1),
+        Members = new ConfState { Voters = [Self, Other, 3] },
     });
 
     private readonly ProposalTracker _tracker;

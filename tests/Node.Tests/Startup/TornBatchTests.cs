@@ -33,7 +33,7 @@ public sealed class TornBatchTests
                 bool isTornAfterBoth = storage.Recovered is { Entries.Count: >= 5, HardState.Commit: 3 };
                 tornAfterBoth += isTornAfterBoth ? 1 : 0;
                 expected = isTornAfterBoth ? 4 : storage.Recovered.HardState.Commit;
-                Assert.Equal(expected, Recover(storage).InitialState().HardState.Commit);
+                Assert.Equal(expected, Recover(storage).HardState.Commit);
             }
 
             using NodeStorage reopened = Open(disk);
@@ -60,7 +60,7 @@ public sealed class TornBatchTests
             kind == 'c' ? Add(2, 4 + (ulong)i, id: 4 + (ulong)i) : Write(2, 4 + (ulong)i, bytes: 1));
         using NodeStorage storage = Open(DiskWith(new HardState(2, 0, stored), [.. Bootstrap, .. later]));
 
-        Assert.Equal(expected, Recover(storage).InitialState().HardState.Commit);
+        Assert.Equal(expected, Recover(storage).HardState.Commit);
     }
 
     /// <summary>The forced batch replaces the uncommitted removal of this member. The padding moves the tear.</summary>
@@ -108,7 +108,7 @@ public sealed class TornBatchTests
         return disk.Restart(seed, style);
     }
 
-    private static MemoryLogStorage Recover(NodeStorage storage, MemberRecord? forcedSelf = null)
+    private static RecoveredLog Recover(NodeStorage storage, MemberRecord? forcedSelf = null)
     {
         var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
         machine.Restore(default, 0, 0);

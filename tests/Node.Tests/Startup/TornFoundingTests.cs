@@ -56,11 +56,11 @@ public sealed class TornFoundingTests
         Assert.Equal(0UL, RecoverLog(ClusterStart.Found(_options) with { Founders = [] }, storage).LastIndex);
     }
 
-    private static MemoryLogStorage RecoverLog(ClusterStart start, NodeStorage storage)
+    private static EntryStore RecoverLog(ClusterStart start, NodeStorage storage)
     {
         var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
         machine.Restore(default, 0, 0);
-        return Recovery.RecoverLog(start, forcedSelf: null, storage, machine);
+        return Recovery.RecoverLog(start, forcedSelf: null, storage, machine).Entries;
     }
 
     private void WriteIncompleteBatch(int survivingEntries, ulong commit)

@@ -106,13 +106,14 @@ public abstract class CommitBugTests(bool preVote) : RaftTest(preVote)
     public void A_promoted_learner_that_crashed_before_storing_the_commit_index_may_campaign()
     {
         var promoted = new ConfState { Voters = [1, 2] };
-        var storage = new MemoryLogStorage(new HardState(1, 0, 1), promoted, 0, 0);
-        storage.Append([
+        var storage = new EntryStore(0, 0, promoted);
+        storage.Write([
             .. Entries.Of(1, 1),
             new Entry(1, 2, EntryType.ConfChangeV2, new ConfChange(ConfChangeType.AddNode, 1).Encode())]);
         TestNode node = NewNode(1, promoted, options =>
         {
             options.Storage = storage;
+            options.HardState = new HardState(1, 0, 1);
             options.Applied = 2;
         });
         node.Node.Campaign();

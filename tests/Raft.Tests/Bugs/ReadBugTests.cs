@@ -36,7 +36,6 @@ public abstract class ReadBugTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(RaftRole.Leader, node.Role);
         node.Node.ReadIndex("r"u8.ToArray());
         Assert.Empty(node.Node.Ready().ReadStates);
-        node.Storage.Append(Entries.Of(4, 2));
         node.AdvanceAndSync();
         node.Drain();
         Assert.Equal(4UL, Assert.Single(node.Reads).Index);

@@ -110,6 +110,7 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
         node.Node.Detach();
         Assert.Equal(default, node.Node.SoftState);
         node.Tick(40);
+        Assert.Equal(RaftResult.Ok, node.Step(node.From(Stranger, MessageType.VoteResponse)));
         Assert.Empty(node.Receive(2, MessageType.Heartbeat));
     });
 
@@ -118,8 +119,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
     {
         TestNode node = NewNode(1, new MemberSets(situation == Situation.Learning ? "LVVVVL" : "VVVVVL").State, options =>
         {
-            options.Storage.SetHardState(new HardState(5, situation == Situation.Voted ? 2UL : 0, 1));
-            options.Storage.Append(Entries.Of(1, 1, 2));
+            options.HardState = new HardState(5, situation == Situation.Voted ? 2UL : 0, 1);
+            options.Storage.Write(Entries.Of(1, 1, 2));
             options.Random = new ScriptedTimeouts();
         });
         if (situation is not (Situation.Started or Situation.Voted))

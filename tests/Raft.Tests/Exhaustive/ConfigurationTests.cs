@@ -99,7 +99,7 @@ public abstract class ConfigurationTests(bool preVote) : RaftTest(preVote)
             {
                 Entry[] log = Entries.Of(1, 1, 1, 1, 1);
                 log[c.changeAt - 1] = new Entry(1, c.changeAt, EntryType.ConfChangeV2, Changes(2).First().Encode());
-                options.Storage.Append(log);
+                options.Storage.Write(log);
                 options.Applied = c.applied;
                 options.MaxSizePerMessage = c.maxBytes;
             });

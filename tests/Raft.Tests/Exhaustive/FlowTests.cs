@@ -91,8 +91,8 @@ public abstract class FlowTests(bool preVote) : RaftTest(preVote)
 
     private static void Compact(TestNode leader)
     {
-        leader.Storage.CreateSnapshot(leader.Commit, leader.Node.Membership, default);
-        leader.Storage.Compact(leader.Commit);
+        leader.Storage.RecordSnapshot(leader.Commit, leader.Node.Membership);
+        leader.Storage.DropThrough(leader.Commit);
     }
 
     private static FlowModel Run(TestNode leader, Input input, IEnumerable<Input> path)

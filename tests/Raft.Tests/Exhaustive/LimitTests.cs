@@ -20,7 +20,7 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
             int fitting = Math.Clamp((int)c.limit / 10, 1, 4);
             TestNode follower = NodeWithLog(1, [1, 2], default, [], options =>
             {
-                options.Storage.Append(log[..c.stored]);
+                options.Storage.Write(log[..c.stored]);
                 options.Storage.Pack(c.isPacked ? 2UL : 0, 2);
                 options.MaxCommittedSizePerReady = c.limit;
             });
@@ -143,7 +143,7 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
                 [.. c.sizes.Select((size, i) => Entries.Text(1, (ulong)i + 1, new string(size, size == 'L' ? 50 : 1)))];
             TestNode node = NodeWithLog(1, [1, 2], default, [], options =>
             {
-                options.Storage.Append(log[..c.stored]);
+                options.Storage.Write(log[..c.stored]);
                 options.MaxSizePerMessage = 40;
             });
             node.Step(Entries.Append(2, 1, 0, 0, 4, log));

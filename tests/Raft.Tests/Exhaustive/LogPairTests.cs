@@ -73,7 +73,6 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
             node.Step(Append(c.other, 0, c.other.Last).With(m => m.Term = 6));
             if (writing is not null)
             {
-                node.Store(writing);
                 node.AdvanceAndSync();
             }
 
@@ -221,8 +220,8 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
 
     private TestNode Member(ShortLog log, ulong commit = 0, ulong compacted = 0) => NewNode(1, Members, options =>
     {
-        options.Storage.SetHardState(new HardState(5, 0, commit));
-        options.Storage.Append(log.After(0));
-        options.Storage.Compact(compacted);
+        options.HardState = new HardState(5, 0, commit);
+        options.Storage.Write(log.After(0));
+        options.Storage.DropThrough(compacted);
     });
 }

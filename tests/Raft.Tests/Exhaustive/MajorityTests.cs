@@ -20,7 +20,7 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
         select new { members, answers, isOwnLast },
         c =>
         {
-            TestNode node = NewNode(1, c.members.State, options => options.Storage.SetHardState(new HardState(1, 0, 0)));
+            TestNode node = NewNode(1, c.members.State, options => options.HardState = new HardState(1, 0, 0));
             node.Node.Campaign();
             node.HandleWithoutSync();
             (RaftRole Role, ulong Term) open = (node.Role, node.Term);
@@ -67,7 +67,7 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
         select new { members, log },
         c =>
         {
-            TestNode node = NewNode(1, c.members.State, options => options.Storage.Append(c.log.After(0)));
+            TestNode node = NewNode(1, c.members.State, options => options.Storage.Write(c.log.After(0)));
             node.Receive(node.From(3, MessageType.Heartbeat).With(m => m.Term = 5));
             node.Node.Campaign();
             foreach (bool isPreVote in PreVote ? (bool[])[true, false] : [false])
@@ -105,8 +105,8 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
         {
             TestNode leader = NewNode(1, c.members.State, options =>
             {
-                options.Storage.SetHardState(new HardState(1, 0, 0));
-                options.Storage.Append(Entries.Of(1, 1));
+                options.HardState = new HardState(1, 0, 0);
+                options.Storage.Write(Entries.Of(1, 1));
             });
             leader.BecomeLeader();
             leader.Propose("x");

@@ -34,7 +34,7 @@ public abstract class StartTests(bool preVote) : RaftTest(preVote)
 
             TestNode Start() => NodeWithLog(1, [1, 2], new HardState(4, 2, c.stored), [1, 2, 2], options =>
             {
-                options.Storage.Compact(c.compacted);
+                options.Storage.DropThrough(c.compacted);
                 options.Applied = c.applied;
             });
         });

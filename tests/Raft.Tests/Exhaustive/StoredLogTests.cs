@@ -2,7 +2,7 @@ using static WebEtcd.Raft.Tests.RaftTest;
 
 namespace WebEtcd.Raft.Tests;
 
-/// <summary>Compares <see cref="MemoryLogStorage"/> with a list, for all short logs, compacted and packed up to each index.</summary>
+/// <summary>Compares <see cref="EntryStore"/> with a list, for all short logs, compacted and packed up to each index.</summary>
 public sealed class StoredLogTests
 {
     private static IEnumerable<Stored> States =>
@@ -14,14 +14,17 @@ public sealed class StoredLogTests
     [Fact]
     public void Each_range_reads_as_in_the_list() => Cases.Check(States, state =>
     {
-        MemoryLogStorage storage = state.Create();
-        Cases.Check(from low in Numbers(0, 5) from high in Numbers(low, 6) select new { low, high }, c =>
+        EntryStore storage = state.Create();
+        Cases.Check(from low in Numbers(0, 5) from high in Numbers(Math.Max(low, 1) - 1, 5) select new { low, high }, c =>
         {
-            LogReadError error = c.low <= state.Compacted ? LogReadError.Compacted
-                : c.high > state.Log.Last + 1 ? LogReadError.Unavailable
-                : LogReadError.None;
-            Expect.Equal(error, storage.Entries(c.low, c.high, ulong.MaxValue, out IReadOnlyList<Entry> read));
-            Expect.Log(error == LogReadError.None ? state.Log.UpTo(c.high - 1).Skip((int)c.low - 1) : [], read);
+            if (c.low > state.Compacted && c.high <= state.Log.Last)
+            {
+                Expect.Log(state.Log.UpTo(c.high).Skip((int)c.low - 1), storage.Read(c.low, c.high));
+                return;
+            }
+
+            string error = Assert.Throws<RaftInvariantException>(() => storage.Read(c.low, c.high)).Message;
+            Assert.Contains(c.high > state.Log.Last ? "ends at" : "compacted", error, StringComparison.Ordinal);
         });
     });
 
@@ -33,18 +36,17 @@ public sealed class StoredLogTests
         select new { state, first, count },
         c =>
         {
-            MemoryLogStorage storage = c.state.Create();
+            EntryStore storage = c.state.Create();
             Entry[] added = Entries.Of(c.first, Numbers(5, 4 + c.count));
-            Entry[] taken = [.. added.Where(entry => entry.Index > c.state.Compacted)];
             Entry[] list = c.state.Log.After(0);
-            if (taken.Length > 0 && (taken[0].Index <= c.state.Packed || c.first > c.state.Log.Last + 1))
+            if (added.Length > 0 && (c.first <= c.state.Packed || c.first > c.state.Log.Last + 1))
             {
-                Assert.Throws<RaftInvariantException>(() => storage.Append(added));
+                Assert.Throws<RaftInvariantException>(() => storage.Write(added));
             }
             else
             {
-                storage.Append(added);
-                list = taken.Length == 0 ? list : [.. c.state.Log.UpTo(taken[0].Index - 1), .. taken];
+                storage.Write(added);
+                list = added.Length == 0 ? list : [.. c.state.Log.UpTo(c.first - 1), .. added];
             }
 
             AssertHolds(list, c.state.Compacted, storage);
@@ -57,14 +59,14 @@ public sealed class StoredLogTests
         select new { state, index },
         c =>
         {
-            MemoryLogStorage storage = c.state.Create();
+            EntryStore storage = c.state.Create();
             if (c.index > c.state.Log.Last)
             {
-                Assert.Throws<RaftInvariantException>(() => storage.Compact(c.index));
+                Assert.Throws<RaftInvariantException>(() => storage.DropThrough(c.index));
                 return;
             }
 
-            storage.Compact(c.index);
+            storage.DropThrough(c.index);
             AssertHolds(c.state.Log.After(0), Math.Max(c.index, c.state.Compacted), storage);
         });
 
@@ -76,34 +78,31 @@ public sealed class StoredLogTests
         c =>
         {
             Entry[] list = [.. Numbers(1, 4).Select(index => Entries.Text(1, index, new string('x', 100 * (int)index)))];
-            var storage = new MemoryLogStorage(default, new ConfState(), 0, 0);
-            storage.Append(list);
-            storage.CompactToSize(list.TakeLast((int)c.kept).Sum(MemoryLogStorage.BytesOf), c.maxIndex);
+            var storage = new EntryStore(0, 0, new ConfState());
+            storage.Write(list);
+            storage.DropToFit(list.TakeLast((int)c.kept).Sum(EntryStore.BytesOf), c.maxIndex);
             AssertHolds(list, Math.Min(4 - c.kept, c.maxIndex), storage);
         });
 
-    private static void AssertHolds(Entry[] list, ulong compacted, MemoryLogStorage storage)
+    private static void AssertHolds(Entry[] list, ulong compacted, EntryStore storage)
     {
         ulong last = (ulong)list.Length;
         Expect.Equal((compacted + 1, last), (storage.FirstIndex, storage.LastIndex));
-        Expect.Equal(list.Skip((int)compacted).Sum(MemoryLogStorage.BytesOf), storage.Bytes);
-        storage.Entries(compacted + 1, last + 1, ulong.MaxValue, out IReadOnlyList<Entry> read);
-        Expect.Log(list.Skip((int)compacted), read);
+        Expect.Equal(list.Skip((int)compacted).Sum(EntryStore.BytesOf), storage.Bytes);
+        Expect.Log(list.Skip((int)compacted), storage.ReadAll());
         for (ulong index = 0; index <= last + 1; index++)
         {
-            (LogReadError, ulong) expected = index < compacted ? (LogReadError.Compacted, 0)
-                : index > last ? (LogReadError.Unavailable, 0)
-                : (LogReadError.None, index == 0 ? 0 : list[index - 1].Term);
-            Expect.Equal(expected, (storage.Term(index, out ulong term), term));
+            ulong? expected = index < compacted || index > last ? null : index == 0 ? 0 : list[index - 1].Term;
+            Expect.Equal(expected, storage.FindTerm(index));
         }
     }
 
     private sealed record Stored(ShortLog Log, ulong Compacted, ulong Packed)
     {
-        public MemoryLogStorage Create()
+        public EntryStore Create()
         {
-            var storage = new MemoryLogStorage(default, new ConfState(), Compacted, Log.TermAt(Compacted));
-            storage.Append(Log.After(Compacted));
+            var storage = new EntryStore(Compacted, Log.TermAt(Compacted), new ConfState());
+            storage.Write(Log.After(Compacted));
             storage.Pack(Packed, int.MaxValue);
             return storage;
         }

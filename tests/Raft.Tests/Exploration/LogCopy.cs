@@ -1,5 +1,3 @@
-using WebEtcd.Raft.Tests.Worlds;
-
 namespace WebEtcd.Raft.Tests.Exploration;
 
 internal sealed record EntryValue(ulong Index, ulong Term, EntryType Type, string Data);
@@ -10,11 +8,11 @@ internal sealed class LogCopy
     private readonly ulong _startIndex;
     private readonly ulong _startTerm;
 
-    public LogCopy(ILogStorage log)
+    public LogCopy(EntryStore log)
     {
-        _startIndex = log.FirstIndex - 1;
-        log.Term(_startIndex, out _startTerm);
-        Entries = [.. MemberDisk.EntriesOf(log).Select(ValueOf)];
+        _startIndex = log.BaseIndex;
+        _startTerm = log.BaseTerm;
+        Entries = [.. log.ReadAll().Select(ValueOf)];
     }
 
     public EntryValue[] Entries { get; }

@@ -23,7 +23,7 @@ public abstract class RaftTest(bool preVote)
 
     private protected TestNode NewNode(ulong id, ConfState members, Action<TestNodeOptions>? configure = null)
     {
-        var options = new TestNodeOptions { Storage = new MemoryLogStorage(default, members, 0, 0), PreVote = preVote };
+        var options = new TestNodeOptions { Storage = new EntryStore(0, 0, members), Members = members, PreVote = preVote };
         configure?.Invoke(options);
         return new TestNode(id, options);
     }
@@ -33,8 +33,8 @@ public abstract class RaftTest(bool preVote)
         ulong id, ulong[] voters, HardState hardState, ulong[] terms, Action<TestNodeOptions>? configure = null) =>
         NewNode(id, new ConfState { Voters = voters }, options =>
         {
-            options.Storage.SetHardState(hardState);
-            options.Storage.Append(Entries.Of(1, terms));
+            options.HardState = hardState;
+            options.Storage.Write(Entries.Of(1, terms));
             configure?.Invoke(options);
         });
 

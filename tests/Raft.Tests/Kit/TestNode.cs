@@ -19,7 +19,7 @@ internal sealed class TestNode
 
     public RaftNode Node { get; }
 
-    public MemoryLogStorage Storage { get; }
+    public EntryStore Storage { get; }
 
     public List<Entry> Applied { get; } = [];
 
@@ -35,14 +35,7 @@ internal sealed class TestNode
 
     public RaftRole Role => Node.SoftState.Role;
 
-    public IReadOnlyList<Entry> LogEntries
-    {
-        get
-        {
-            Assert.Equal(LogReadError.None, Storage.Entries(Storage.FirstIndex, Storage.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry>? entries));
-            return entries;
-        }
-    }
+    public IReadOnlyList<Entry> LogEntries => Storage.ReadAll();
 
     /// <summary>The log as "term/index term/index ...".</summary>
     public string LogText => string.Join(' ', LogEntries.Select(entry => $"{entry.Term}/{entry.Index}"));
@@ -73,7 +66,6 @@ internal sealed class TestNode
     public Ready HandleWithoutSync()
     {
         Ready ready = Node.Ready();
-        Store(ready);
         Apply(ready.CommittedEntries);
         Reads.AddRange(ready.ReadStates);
         Advance();
@@ -87,21 +79,6 @@ internal sealed class TestNode
     }
 
     public void SyncOldest() => _unsynced.Dequeue().ForEach(promise => Step(promise));
-
-    public void Store(Ready ready)
-    {
-        if (ready.HardState is { } hardState)
-        {
-            Storage.SetHardState(hardState);
-        }
-
-        if (ready.Snapshot is { } snapshot)
-        {
-            Storage.ApplySnapshot(snapshot);
-        }
-
-        Storage.Append(ready.Entries);
-    }
 
     public void Apply(IReadOnlyList<Entry> entries)
     {
@@ -178,7 +155,11 @@ internal sealed class TestNode
 /// <summary>Settings of a <see cref="TestNode"/>. The default limits are within the range that a server uses.</summary>
 internal sealed class TestNodeOptions
 {
-    public required MemoryLogStorage Storage { get; set; }
+    public required EntryStore Storage { get; set; }
+
+    public required ConfState Members { get; init; }
+
+    public HardState HardState { get; set; }
 
     public int Seed { get; set; } = 1;
 
@@ -208,7 +189,9 @@ internal sealed class TestNodeOptions
     public RaftConfig ToConfig(ulong id) => new()
     {
         Id = id,
-        Storage = Storage,
+        Log = Storage,
+        HardState = HardState,
+        Members = Members,
         Random = Random ?? new Random(Seed),
         Applied = Applied,
         ElectionTicks = ElectionTicks,

@@ -274,8 +274,8 @@ public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
         leader.Step(new Message { Type = MessageType.AppendResponse, From = 3, To = 1, Term = 1, Index = 2 });
         leader.Step(HeartbeatResponse());
         Assert.Contains(leader.Drain(), message => message is { To: 2, Entries.Count: 2 });
-        leader.Storage.CreateSnapshot(2, leader.Node.Membership, default);
-        leader.Storage.Compact(2);
+        leader.Storage.RecordSnapshot(2, leader.Node.Membership);
+        leader.Storage.DropThrough(2);
 
         leader.Step(HeartbeatResponse());
 
@@ -301,6 +301,18 @@ public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
         leader.Receive(2, MessageType.HeartbeatResponse);
         Message rejection = leader.From(2, MessageType.AppendResponse, 1).With(m => m.Reject = true);
         Assert.Equal(3, Assert.Single(leader.Receive(rejection)).Entries.Count);
+    }
+
+    [Theory, Trait("Rule", "26")]
+    [InlineData(4, 1)]
+    [InlineData(5, 2)]
+    public void Only_a_hint_within_the_log_is_lowered(ulong hint, ulong probed)
+    {
+        TestNode leader = NodeWithLog(1, [1, 2], new HardState(2, 0, 0), [1, 2, 2]);
+        leader.BecomeLeader();
+        Message rejection = leader.From(2, MessageType.AppendResponse, 3)
+            .With(m => (m.Reject, m.RejectHint, m.LogTerm) = (true, hint, 1));
+        Assert.Equal(probed, Assert.Single(leader.Receive(rejection)).Index);
     }
 
     /// <summary>A leader that waits for the response to a probe with one entry of this size.</summary>

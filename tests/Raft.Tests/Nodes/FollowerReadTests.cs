@@ -164,6 +164,50 @@ public abstract class FollowerReadTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(1UL, Assert.Single(leader.HandleWithoutSync().Messages).Commit);
     }
 
+    [Fact, Trait("Rule", "34")]
+    public void A_follower_takes_a_request_without_a_sender_as_its_own()
+    {
+        TestNode follower = NewNode(1, 1, 2);
+        follower.Receive(Entries.Append(2, Term, 0, 0, 0));
+        Message forwarded = Assert.Single(follower.Receive(Request(from: 0, term: 0)));
+        Assert.Equal((1UL, Term), (forwarded.From, forwarded.Term));
+    }
+
+    [Fact, Trait("Rule", "23"), Trait("Rule", "35")]
+    public void The_response_of_a_member_still_counts_when_it_is_removed_and_added_again()
+    {
+        TestNode leader = Leader(new ConfState { Voters = [1, 2], Learners = [3] });
+        leader.Node.ReadIndex("r"u8.ToArray());
+        Message response = leader.From(3, MessageType.HeartbeatResponse);
+        response.Context = leader.Drain()[0].Context;
+        leader.Receive(response);
+        Assert.Empty(leader.Reads);
+
+        leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.RemoveNode, 3));
+        leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.AddNode, 3));
+        leader.Drain();
+
+        Assert.Single(leader.Reads);
+        Assert.Empty(leader.Receive(response));
+    }
+
+    [Fact, Trait("Rule", "33")]
+    public void Postponed_reads_precede_the_appends_unless_a_change_commits() => Cases.Check(Cases.Both, isChange =>
+    {
+        TestNode leader = NewNode(1, 1, 2, 3, 4);
+        leader.BecomeLeader();
+        leader.Node.ReadIndex("r"u8.ToArray());
+        leader.Receive(2, MessageType.AppendResponse, 1);
+        if (isChange)
+        {
+            leader.Node.ApplyConfChange(new ConfChange(ConfChangeType.RemoveNode, 4));
+        }
+
+        Assert.Equal(
+            isChange ? [MessageType.Append, MessageType.Heartbeat] : [MessageType.Heartbeat, MessageType.Append],
+            leader.Receive(3, MessageType.AppendResponse, 1).Where(m => m.To == 2).Select(m => m.Type));
+    });
+
     private static ulong[] Ids(string text) => [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(ulong.Parse)];
 
     private static Message Request(ulong from, ulong term) => new()
@@ -173,7 +217,7 @@ public abstract class FollowerReadTests(bool preVote) : RaftTest(preVote)
 
     private TestNode Leader(ConfState members)
     {
-        TestNode leader = NewNode(1, members, options => options.Storage.SetHardState(new HardState(Term - 1, 0, 0)));
+        TestNode leader = NewNode(1, members, options => options.HardState = new HardState(Term - 1, 0, 0));
         foreach (Message message in leader.BecomeLeader())
         {
             leader.Step(Entries.Accept(message));

@@ -47,7 +47,7 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
     public void A_compacted_entry_cannot_have_had_a_higher_term_than_its_successors(ulong entryTerm, RaftResult expected)
     {
         Follower.Drain();
-        Follower.Storage.Compact(4);
+        Follower.Storage.DropThrough(4);
 
         Assert.Equal(expected, Follower.Step(Entries.Append(2, 3, 1, 2, commit: 0, Entries.Of(3, entryTerm))));
     }
@@ -71,6 +71,7 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
         var response = new Message { Type = MessageType.ReadIndexResponse, From = 2, To = 1, Term = 4, Index = 4, Entries = [Entries.Text(0, 0, "read")] };
 
         Assert.Equal(RaftResult.HistoryConflict, Follower.Step(response));
+        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(response.With(m => m.Entries = [])));
         Follower.Drain();
         Assert.Empty(Follower.Reads);
     }
@@ -93,8 +94,15 @@ public abstract class HistoryConflictTests(bool preVote) : RaftTest(preVote)
     public void A_compacted_entry_whose_term_is_unknown_contradicts_nothing()
     {
         var members = new ConfState { Voters = [1, 2] };
-        TestNode node = NewNode(1, members, options => options.Storage = new MemoryLogStorage(default, members, 2, 0));
+        TestNode node = NewNode(1, members, options => options.Storage = new EntryStore(2, 0, members));
         Assert.Equal(RaftResult.Ok, node.Step(Entries.Append(2, 3, 1, 1, 0)));
+    }
+
+    [Fact, Trait("Rule", "20")]
+    public void A_change_in_the_place_of_a_committed_request_is_a_conflict()
+    {
+        var change = new Entry(3, 5, EntryType.ConfChangeV2, "other"u8.ToArray());
+        Assert.Equal(RaftResult.HistoryConflict, Follower.Step(Entries.Append(2, 3, 2, 4, commit: 0, change)));
     }
 
     /// <summary>Each member encodes the bootstrap entries itself.</summary>

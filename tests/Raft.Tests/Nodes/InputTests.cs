@@ -38,6 +38,7 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
         { "a falling term", Entries.Append(2, 3, 0, 0, 0, Entries.Of(1, 2, 1)) },
         { "a term below the one before", Entries.Append(2, 3, 2, 1, 0, Entries.Of(2, 1)) },
         { "an entry without a term", Entries.Append(2, 3, 0, 0, 0, Entries.Of(1, 0)) },
+        { "a predecessor of the future", Entries.Append(2, 3, 4, 1, 0) },
         { "an entry of the future", Entries.Append(2, 3, 0, 0, 0, Entries.Of(1, 4)) },
         { "a snapshot message without one", new Message { Type = MessageType.Snapshot, From = 2, Term = 3 } },
         { "a proposal of nothing", new Message { Type = MessageType.Propose, From = 2 } },
@@ -74,11 +75,15 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
             options.MaxInflightBytes = 1;
             options.MaxInflightMessages = 0;
         }));
-        foreach (string part in (string[])["Id 0 is reserved", "ElectionTicks (1)", "MaxInflightBytes (1)", "MaxInflightMessages"])
+        foreach (string part in (string[])["Id is 0", "ElectionTicks is 1", "InflightBytes is 1", "InflightMessages is 0"])
         {
             Assert.Contains(part, error.Message, StringComparison.Ordinal);
         }
     }
+
+    [Fact, Trait("Rule", "1")]
+    public void A_leader_with_the_ID_of_this_member_stops_it() => Assert.Throws<RaftInvariantException>(() =>
+        NewNode(1, 1, 2).Step(new Message { Type = MessageType.Heartbeat, From = 1, To = 1, Term = 1 }));
 
     [Fact]
     public void An_empty_batch_is_refused() =>
@@ -87,8 +92,12 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
     [Fact]
     public void Missing_settings_are_named_and_pre_vote_is_the_default()
     {
-        var missing = new RaftConfig { Id = 1, Storage = null!, Random = null!, HeartbeatTicks = 0 };
-        Assert.Equal(["Storage", "Random", "HeartbeatTicks"], missing.Validate().Select(error => error.Split(' ')[0]));
+        var missing = new RaftConfig
+        {
+            Id = 1, Log = null!, HardState = default, Members = null!, Random = null!, HeartbeatTicks = 0,
+        };
+        Assert.Equal(
+            ["Log", "Members", "Random", "HeartbeatTicks"], missing.FindProblems().Select(text => text.Split(' ')[0]));
         Assert.True(missing.PreVote);
     }
 

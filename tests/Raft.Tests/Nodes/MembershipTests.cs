@@ -62,7 +62,7 @@ public abstract class MembershipTests(bool preVote) : RaftTest(preVote)
         var first = new ConfState { Voters = [1, 2, 3] };
         Group group = NewGroup(3, options =>
         {
-            options.Storage = new MemoryLogStorage(default, first, 1, 1);
+            options.Storage = new EntryStore(1, 1, first);
             options.Applied = 1;
         });
         group.Campaign(1);
@@ -128,9 +128,8 @@ public abstract class MembershipTests(bool preVote) : RaftTest(preVote)
     [Fact, Trait("Rule", "9")]
     public void A_member_with_a_committed_change_not_yet_applied_does_not_campaign()
     {
-        var storage = new MemoryLogStorage(new HardState(1, 0, 2), new ConfState { Voters = [1, 2] }, 0, 0);
-        storage.Append([.. Entries.Of(1, 1), new Entry(1, 2, EntryType.ConfChangeV2, Add(3).Encode())]);
-        TestNode node = NewNode(1, new ConfState { Voters = [1, 2] }, options => options.Storage = storage);
+        TestNode node = NodeWithLog(1, [1, 2], new HardState(1, 0, 2), [1], options =>
+            options.Storage.Write([new Entry(1, 2, EntryType.ConfChangeV2, Add(3).Encode())]));
         node.Node.Campaign();
         Assert.Equal(RaftRole.Follower, node.Role);
         node.Drain();

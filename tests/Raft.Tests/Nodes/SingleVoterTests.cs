@@ -27,8 +27,6 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
         Assert.Empty(ready.Messages);
         Assert.Equal(1UL, node.Commit);
 
-        node.Store(ready);
-        Assert.Equal(1UL, node.Commit);
         node.AdvanceAndSync();
         Assert.Equal(4UL, node.Commit);
 
@@ -51,7 +49,6 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(new HardState(1, 1, 0), ready.HardState);
         Assert.True(ready.MustSync);
         Assert.Equal(RaftRole.Candidate, node.Role);
-        node.Store(ready);
         node.AdvanceAndSync();
         Assert.Equal(RaftRole.Leader, node.Role);
     }
@@ -63,10 +60,9 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
         node.BecomeLeader();
         node.Drain();
         node.Propose("a");
-        Ready first = node.Node.Ready();
+        node.Node.Ready();
         node.Propose("b");
         node.Propose("c");
-        node.Store(first);
         node.AdvanceAndSync();
         Assert.Equal(2UL, node.Commit);
 
@@ -92,8 +88,8 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
             if (i % 50 == 49)
             {
                 node.Drain();
-                node.Storage.CreateSnapshot(node.Commit, new ConfState { Voters = [1] }, default);
-                node.Storage.Compact(node.Commit - 1);
+                node.Storage.RecordSnapshot(node.Commit, new ConfState { Voters = [1] });
+                node.Storage.DropThrough(node.Commit - 1);
             }
         }
 
@@ -128,7 +124,7 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
             node.Node.Propose([payload]);
             node.Drain();
             node.Applied.Clear();
-            node.Storage.Compact(node.Commit);
+            node.Storage.DropThrough(node.Commit);
             return new WeakReference(payload);
         }
     });

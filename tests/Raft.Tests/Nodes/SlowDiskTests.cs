@@ -60,7 +60,7 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
         TestNode node = NewNode(1, 1, 2, 3);
         node.BecomeLeader();
         node.Propose("a", "b");
-        node.Store(node.Node.Ready());
+        node.Node.Ready();
         List<Message> late = [];
         node.Node.AdvanceBeforeSync(late);
         node.Step(Entries.Append(2, 2, 0, 0, 0, Entries.Of(1, 2)));
@@ -82,9 +82,10 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
     {
         TestNode node = NodeWithLog(1, [1, 2, 3], new HardState(1, 0, 0), [1, 1, 1, 1]);
         node.Step(Entries.Append(3, 2, 1, 1, 1, Entries.Of(2, 2)));
-        foreach (string stored in (string[])["1/1 1/2 1/3 1/4", "1/1 2/2"])
+        foreach (ulong handedOut in Numbers(1, 2))
         {
-            Assert.Equal((stored, 2UL, 2UL), (node.LogText, node.Node.Status().LastTerm, node.Node.Status().LastIndex));
+            Assert.Equal(("1/1 2/2", handedOut), (node.LogText, node.Node.LastHandedOutIndex));
+            Assert.Equal((2UL, 2UL), (node.Node.Status().LastTerm, node.Node.Status().LastIndex));
             node.Step(Entries.Append(2, 3, 1, 3, 0));
             Assert.True(node.HandleWithoutSync().Messages[^1].Reject);
         }
@@ -114,7 +115,7 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
         TestNode node = NewNode(1, 1, 2, 3);
         node.Step(Entries.Append(2, 1, 0, 0, 1, Entries.Of(1, 1, 1)));
         node.Step(Entries.Append(3, 2, 1, 1, 1));
-        Ready ready = node.Node.Ready();
+        node.Node.Ready();
         Assert.False(node.Node.HasReady);
         node.Step(Entries.Append(3, 2, 1, 1, 1, Entries.Of(2, 2)));
         if (returns)
@@ -122,7 +123,6 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
             node.Step(Entries.Append(2, 3, 1, 1, 1, Entries.Of(2, 1)));
         }
 
-        node.Store(ready);
         node.AdvanceAndSync();
         Expect.Log(Entries.Of(2, returns ? 1UL : 2), node.HandleReady().Entries);
     });

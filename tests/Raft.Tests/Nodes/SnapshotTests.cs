@@ -56,7 +56,6 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         Assert.Empty(ready.CommittedEntries);
         Assert.Equal(new HardState(4, 0, 10), ready.HardState);
         Assert.Equal([1UL, 2UL, 3UL], follower.Node.Status().ConfState.Voters);
-        follower.Store(ready);
         follower.AdvanceAndSync();
         Assert.Equal(10UL, follower.Node.Status().Applied);
         Assert.Equal((MessageType.AppendResponse, 10UL), ready.Messages.Select(message => (message.Type, message.Index)).Single());
@@ -118,8 +117,8 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
             TestNode leader = NewNode(1, 1, 2, 3).Established();
             leader.Propose("a");
             leader.Receive(3, MessageType.AppendResponse, 2);
-            leader.Storage.CreateSnapshot(c.isRecent ? 2UL : 1, leader.Node.Membership, default);
-            leader.Storage.Compact(2);
+            leader.Storage.RecordSnapshot(c.isRecent ? 2UL : 1, leader.Node.Membership);
+            leader.Storage.DropThrough(2);
             leader.Tick(c.isActive ? 9 : 10);
             leader.Drain();
             leader.Node.ReportUnreachable(2);
@@ -145,7 +144,6 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         follower.Step(Snapshot(20, 3, [1, 2]));
         follower.Step(Entries.Append(2, 4, 3, 20, 21, Entries.Of(21, 4)));
         Assert.Equal(RaftResult.HistoryConflict, follower.Step(Entries.Append(2, 4, 4, 19, 0)));
-        follower.Store(first);
         follower.AdvanceAndSync();
 
         Ready second = follower.HandleReady();
@@ -165,6 +163,28 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         Assert.Equal((10UL, 10UL), (follower.Commit, follower.Storage.LastIndex));
     }
 
+    [Fact, Trait("Rule", "19"), Trait("Rule", "27")]
+    public void A_late_checkpoint_does_not_touch_a_received_snapshot() => Cases.Check(Cases.Both, hasCheckpoint =>
+    {
+        TestNode follower = NodeWithLog(1, [1, 2], new HardState(1, 0, 2), [1, 1], options => options.Applied = 2);
+        follower.Storage.DropThrough(1);
+        follower.Storage.RequestSnapshot();
+        follower.Step(Snapshot(10, 3, [1, 2]));
+        follower.Step(Entries.Append(2, 4, 3, 10, 11, Entries.Of(11, 4)));
+        if (hasCheckpoint)
+        {
+            follower.Storage.RecordSnapshot(2, Pair);
+            follower.Storage.DropThrough(2);
+            follower.Storage.DropToFit(0, 2);
+        }
+
+        Assert.Equal(("4/11", 10UL), (follower.LogText, follower.Node.LastHandedOutIndex));
+        Assert.Equal(!hasCheckpoint, follower.Storage.IsSnapshotWanted);
+        Ready ready = follower.Node.Ready();
+        Assert.Equal((10UL, 11UL), (ready.Snapshot!.Metadata.Index, Assert.Single(ready.Entries).Index));
+        Assert.False(follower.Storage.IsSnapshotWanted);
+    });
+
     private static Message Snapshot(ulong index, ulong term, ulong[] voters) => new()
     {
         Type = MessageType.Snapshot,
@@ -178,8 +198,8 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
     private TestNode CompactedLeader()
     {
         TestNode leader = NodeWithLog(1, [1, 2], new HardState(1, 0, 5), [1, 1, 1, 1, 1], options => options.Applied = 5);
-        leader.Storage.CreateSnapshot(5, Pair, "state"u8.ToArray());
-        leader.Storage.Compact(3);
+        leader.Storage.RecordSnapshot(5, Pair);
+        leader.Storage.DropThrough(3);
         leader.BecomeLeader();
         return leader;
     }

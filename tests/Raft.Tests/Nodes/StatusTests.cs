@@ -73,6 +73,28 @@ public abstract class StatusTests(bool preVote) : RaftTest(preVote)
     }
 
     [Fact]
+    public void Responses_that_cause_no_message_allocate_nothing()
+    {
+        TestNode leader = NewNode(1, 1, 2, 3, 4, 5).Established();
+        leader.Propose([.. Enumerable.Repeat("x", 1000)]);
+        leader.Node.ReadIndex("r"u8.ToArray());
+        Message echo = leader.From(2, MessageType.HeartbeatResponse);
+        echo.Context = leader.Drain()[^1].Context;
+        leader.Receive(echo);
+        Message stored = leader.From(2, MessageType.AppendResponse);
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        for (stored.Index = 1; stored.Index <= 1000; stored.Index++)
+        {
+            leader.Step(stored);
+            leader.Step(echo);
+        }
+
+        long bytesPerRound = (GC.GetAllocatedBytesForCurrentThread() - before) / 1000;
+        Assert.Equal((0L, 1000UL), (bytesPerRound, leader.ProgressOf(2).Match));
+    }
+
+    [Fact]
     public void Only_a_voter_shows_its_election_timer() => Cases.Check(Cases.Both, isVoter =>
     {
         TestNode node = NewNode(isVoter ? 1UL : 3, 1, 2);
@@ -99,13 +121,13 @@ public abstract class StatusTests(bool preVote) : RaftTest(preVote)
             Assert.Equal(RaftResult.Ok, node.Node.Propose(batch));
             while (node.Node.HasReady)
             {
-                node.Store(node.Node.Ready());
+                node.Node.Ready();
                 node.AdvanceAndSync();
             }
 
             if (i % 100 == 99)
             {
-                node.Storage.Compact(node.Storage.LastIndex - 50);
+                node.Storage.DropThrough(node.Storage.LastIndex - 50);
             }
         }
     }

@@ -190,8 +190,8 @@ public abstract class TraceTests(bool preVote) : RaftTest(preVote)
         Assert.Equal(["ProgressChanged t1 m3 Replicate>Probe Unreachable"], _traces[1].Take());
         group.Isolate(3);
         group.Propose(1, "a", "b");
-        group[1].Storage.CreateSnapshot(2, new ConfState { Voters = [1, 2, 3] }, ReadOnlyMemory<byte>.Empty);
-        group[1].Storage.Compact(2);
+        group[1].Storage.RecordSnapshot(2, new ConfState { Voters = [1, 2, 3] });
+        group[1].Storage.DropThrough(2);
         group.Heal();
         group.Tick(2);
         Assert.Equal(
@@ -259,8 +259,8 @@ public abstract class TraceTests(bool preVote) : RaftTest(preVote)
         leader.Receive(3, MessageType.AppendResponse, 2);
         Forget();
         leader.Receive(leader.From(2, MessageType.AppendResponse, 2).With(m => m.Reject = true));
-        leader.Storage.CreateSnapshot(2, leader.Node.Membership, default);
-        leader.Storage.Compact(2);
+        leader.Storage.RecordSnapshot(2, leader.Node.Membership);
+        leader.Storage.DropThrough(2);
         foreach (bool isDelivered in Cases.Both)
         {
             leader.Receive(2, MessageType.HeartbeatResponse);
@@ -283,6 +283,29 @@ public abstract class TraceTests(bool preVote) : RaftTest(preVote)
         node.Step(node.From(1, MessageType.HeartbeatResponse).With(m => m.Term = 1));
         node.Step(Vote(from: 1, term: 3, index: 0, logTerm: 0, MessageType.PreVote));
         Assert.Equal("PreVoteRefused t3 m1 VotedForOther(3)", _traces[3].Take()[0]);
+    }
+
+    [Fact]
+    public void A_rejection_that_leads_to_a_snapshot_is_traced_as_one_step()
+    {
+        TestNode leader = Alone(1, default).Established();
+        leader.Propose("x");
+        leader.Receive(3, MessageType.AppendResponse, 2);
+        leader.Storage.RecordSnapshot(2, leader.Node.Membership);
+        leader.Storage.DropThrough(2);
+        Forget();
+        leader.Receive(leader.From(2, MessageType.AppendResponse, 2).With(m => m.Reject = true));
+        Assert.Equal(["ProgressChanged t1 m2 Probe>Snapshot LogCompacted"], _traces[1].Take());
+    }
+
+    [Fact]
+    public void A_second_leader_of_a_term_is_not_named_as_a_cause()
+    {
+        TestNode node = Alone(1, new HardState(1, 0, 0));
+        node.Receive(2, MessageType.Heartbeat);
+        Forget();
+        node.Receive(3, MessageType.Heartbeat);
+        Assert.Equal(["LeaderLost t1 m2 HeardLeader", "LeaderFound t1 m3 HeardLeader"], _traces[1].Take());
     }
 
     private Group Start(int size, bool? withPreVote = null)

@@ -20,5 +20,18 @@ public sealed class DifferentialTests
         Assert.True(difference is null, difference);
     }
 
+    [Fact]
+    public async Task Both_cores_treat_arbitrary_inputs_alike()
+    {
+        Assert.SkipWhen(LongRun.IsQuick, LongRun.SkipMessage);
+        OtherCore released = await OtherCore.ReleasedAsync();
+        int runs = LongRun.Count(quick: 0, medium: 5000, large: 100_000);
+
+        string? difference = Differential.FindDifference(
+            released.Bind(LoneMember.Record), LoneMember.Record, SeedRange.Of(RandomWorldTests.SeedsVariable, runs));
+
+        Assert.True(difference is null, difference);
+    }
+
     private static Guid CoreModule() => typeof(RaftNode).Module.ModuleVersionId;
 }

@@ -13,43 +13,43 @@ public sealed class InjectedBugTests(ITestOutputHelper output)
     private static readonly Dictionary<string, Bug> Bugs = new()
     {
         ["rule 5: promises do not wait for the disk"] = new(
-            new("Ready.cs", "MessagesBeforeStorage = beforeStorage", "MessagesBeforeStorage = int.MaxValue"),
+            new("Batches/Outbox.cs", "=> _promises,", "=> _immediate,"),
             "slow disks",
             "CommittedIsDurable"),
         ["rule 7: a vote needs no sync"] = new(
-            new("Ready.cs", "|| hardState.Vote != _lastHardState.Vote || hardState.Term != _lastHardState.Term", ""),
+            new("Batches/Batcher.cs", " || hard.Vote != _handedHardState.Vote", ""),
             "crash of a voter",
             "MoreThanOneLeader"),
         ["rule 9: a member campaigns before it has applied a change"] = new(
-            new("Roles/Election.cs", "&& !HasUnappliedConfChange()", ""),
+            new("Elections/Elections.cs", " && !log.HasUnappliedConfiguration()", ""),
             "transfer to a removed voter",
             "OnlyVotersCampaign"),
         ["rule 10: a member votes twice"] = new(
-            new("Roles/Election.cs", "core.Vote == RaftCore.None &&", ""),
+            new("Elections/VoteRules.cs", "needsFreeVote && own.Vote != 0", "false"),
             "two campaigns",
             "MoreThanOneLeader"),
         ["rule 10: a shorter log gets the vote"] = new(
-            new("Log/RaftLog.cs", "&& theirs.Index >= ours.Index", ""),
+            new("Log/MemberLog.cs", " || (Term == other.Term && Index < other.Index)", ""),
             "read at a new leader",
             "LeaderCompleteness"),
         ["rule 16: an old append truncates the log"] = new(
-            new("Log/RaftLog.cs", "int conflict = FindConflict(entries);", "int conflict = entries.Count > 0 ? 0 : -1;"),
+            new("Log/MemberLog.cs", "TermAt(entry.Index) != entry.Term", "true"),
             "old appends",
             "CommittedIsDurable"),
         ["rule 21: an entry of an older term is committed by counting"] = new(
-            new("Log/RaftLog.cs", "|| !Matches(new EntryId(term, index))", ""),
+            new("Leading/Leadership.cs", " || _log.TermAt(stored) != _term", ""),
             "figure 8",
             "LeaderCompleteness"),
         ["rule 31: two changes are pending"] = new(
-            new("Roles/ProposalAppender.cs", "!IsConfChangePending &&", ""),
+            new("Leading/Proposals.cs", "!IsChangePending && ", ""),
             "two removals",
             "LeaderCompleteness"),
         ["rule 33: a new leader answers reads before its first commit"] = new(
-            new("Roles/ReadCoordinator.cs", "core.Log.TermOrZero(core.Log.Committed) == core.Term", "true"),
+            new("Leading/LeaderReads.cs", " || log.TermAt(log.Commit) != term", ""),
             "read at a new leader",
             "FreshRead"),
         ["rule 35: a leader answers reads without heartbeats"] = new(
-            new("Roles/ReadCoordinator.cs", "if (isCertainToLead)", "if (core.Leader == core.Id)"),
+            new("Leading/LeaderReads.cs", "ConfirmsItself(request, replication.Roster)", "true"),
             "read at a deposed leader",
             "FreshRead"),
     };

@@ -17,6 +17,7 @@ internal sealed class OtherCore : AssemblyLoadContext
 {
     private const string ReleasedCommit = "8f37c109";
     private const string Sources = "src/Raft";
+    private const string Adapter = "tests/Raft.Tests/OtherCores/ReleasedEntryStore.cs";
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
@@ -41,7 +42,19 @@ internal sealed class OtherCore : AssemblyLoadContext
     private static readonly SourceEdit ReleasedSettings =
         new("RaftConfig.cs", "StepDownOnRemoval { get; init; }", "StepDownOnRemoval => true;");
 
-    private static readonly Lazy<Task<OtherCore>> Released = new(() => BuildAsync(ExtractReleaseAsync, ReleasedSettings));
+    /// <summary>The tests are compiled against these properties. The released core reads all three from its store.</summary>
+    private static readonly SourceEdit ReleasedStorage = new(
+        "RaftConfig.cs",
+        "public required ILogStorage Storage { get; init; }",
+        """
+        public EntryStore Log { get; init; }
+        public HardState HardState { get; init; }
+        public ConfState Members { get; init; }
+        public ILogStorage Storage => Log.With(HardState);
+        """);
+
+    private static readonly Lazy<Task<OtherCore>> Released =
+        new(() => BuildAsync(ExtractReleaseAsync, ReleasedSettings, ReleasedStorage));
 
     private readonly Assembly _tests;
 
@@ -61,16 +74,20 @@ internal sealed class OtherCore : AssemblyLoadContext
         where T : Delegate =>
         ((MethodInfo)_tests.ManifestModule.ResolveMethod(method.Method.MetadataToken)!).CreateDelegate<T>();
 
-    private static async Task<OtherCore> BuildAsync(Func<string, Task> writeSources, SourceEdit edit)
+    private static async Task<OtherCore> BuildAsync(Func<string, Task> writeSources, params SourceEdit[] edits)
     {
         string folder = Directory.CreateTempSubdirectory("webetcd-raft-").FullName;
         try
         {
             await writeSources(folder);
-            string file = Path.Combine(folder, edit.File);
-            string[] parts = File.ReadAllText(file).Split(edit.Before);
-            Assert.True(parts.Length == 2, $"{edit.File} has this text {parts.Length - 1} times: {edit.Before}");
-            File.WriteAllText(file, string.Join(edit.After, parts));
+            foreach (SourceEdit edit in edits)
+            {
+                string file = Path.Combine(folder, edit.File);
+                string[] parts = File.ReadAllText(file).Split(edit.Before);
+                Assert.True(parts.Length == 2, $"{edit.File} has this text {parts.Length - 1} times: {edit.Before}");
+                File.WriteAllText(file, string.Join(edit.After, parts));
+            }
+
             File.WriteAllText(Path.Combine(folder, "Raft.csproj"), Project);
 
             string? error = await RunAsync("dotnet", "build", folder, "--output", Path.Combine(folder, "bin"), "-nodeReuse:false");
@@ -92,6 +109,7 @@ internal sealed class OtherCore : AssemblyLoadContext
             : "this is no git checkout";
         Assert.SkipWhen(error is not null, $"needs the commit {ReleasedCommit}: {error}");
         await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
+        File.Copy(Path.Combine(SolutionFolder.Path, Adapter), Path.Combine(folder, Path.GetFileName(Adapter)));
     }
 
     private static Task CopyCurrentAsync(string folder)

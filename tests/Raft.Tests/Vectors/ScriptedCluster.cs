@@ -149,7 +149,8 @@ internal sealed class ScriptedCluster
 
     private void SendSnapshot(ScriptedMember sender, ulong receiver)
     {
-        Assert.Equal(LogReadError.None, sender.Log.Snapshot(out Snapshot? snapshot));
+        Snapshot? snapshot = sender.Log.RequestSnapshot();
+        Assert.NotNull(snapshot);
         ulong term = sender.Core.HardState.Term;
         Send(new() { Type = MessageType.Snapshot, From = sender.Id, To = receiver, Term = term, Snapshot = snapshot });
     }
@@ -188,20 +189,20 @@ internal sealed class ScriptedCluster
 
     private void Compact(ScriptedMember member, ulong index)
     {
-        member.Log.Compact(index);
+        member.Log.DropThrough(index);
         ShowLog(member);
     }
 
     private void ShowLog(ScriptedMember member)
     {
-        MemoryLogStorage log = member.Log;
+        EntryStore log = member.Log;
         if (log.LastIndex < log.FirstIndex)
         {
             _facts.Add(Topic.Log, member.Id, new EmptyLogFact(log.FirstIndex, log.LastIndex));
             return;
         }
 
-        log.Entries(log.FirstIndex, log.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries);
+        IReadOnlyList<Entry> entries = log.ReadAll();
         Record(Topic.Log, member, entries.Select(EntryFact.Of));
     }
 

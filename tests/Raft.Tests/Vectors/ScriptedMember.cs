@@ -14,11 +14,13 @@ internal sealed class ScriptedMember
     public ScriptedMember(ulong id, ConfState members, ulong index = 0, bool preVote = false, int window = DefaultWindow)
     {
         Id = id;
-        Log = new MemoryLogStorage(default, members, index, snapshotTerm: index == 0 ? 0UL : 1UL);
+        Log = new EntryStore(index, baseTerm: index == 0 ? 0UL : 1UL, members);
         Core = new RaftNode(new RaftConfig
         {
             Id = id,
-            Storage = Log,
+            Log = Log,
+            HardState = default,
+            Members = members,
             Applied = index,
             Random = new LongestTimeout(),
             ElectionTicks = ElectionTicks,
@@ -30,7 +32,7 @@ internal sealed class ScriptedMember
 
     public ulong Id { get; }
 
-    public MemoryLogStorage Log { get; }
+    public EntryStore Log { get; }
 
     public RaftNode Core { get; }
 
@@ -55,18 +57,12 @@ internal sealed class ScriptedMember
     public Ready FinishBatch(bool sync = true)
     {
         Ready batch = Core.Ready();
-        if (batch.Snapshot is not null)
-        {
-            Log.ApplySnapshot(batch.Snapshot);
-        }
-
-        Log.Append(batch.Entries);
         foreach (Entry entry in batch.CommittedEntries)
         {
             ConfState members = entry.Type == EntryType.Normal
                 ? Core.Membership
                 : Core.ApplyConfChange(ConfChange.Decode(entry.Type, entry.Data.Span));
-            Log.CreateSnapshot(entry.Index, members, default);
+            Log.RecordSnapshot(entry.Index, members);
         }
 
         Core.AdvanceBeforeSync(_ownPromises);

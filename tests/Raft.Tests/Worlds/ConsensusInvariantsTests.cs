@@ -110,16 +110,16 @@ public sealed class ConsensusInvariantsTests
         Assert.Equal("CommittedIsDurable", lost.Invariant);
     }
 
-    private static MemoryLogStorage LogOf(params ulong[] terms)
+    private static EntryStore LogOf(params ulong[] terms)
     {
-        var log = new MemoryLogStorage(default, s_three, 0, 0);
-        log.Append([.. terms.Select((term, i) => new Entry(term, (ulong)i + 1, EntryType.Normal, new byte[] { (byte)term }))]);
+        var log = new EntryStore(0, 0, s_three);
+        log.Write([.. terms.Select((term, i) => new Entry(term, (ulong)i + 1, EntryType.Normal, new byte[] { (byte)term }))]);
         return log;
     }
 
     private static MemberState State(ulong id, ulong term, ulong commit = 1, RaftRole role = RaftRole.Follower, ulong? applied = null, ConfState? conf = null) =>
         new(id, new HardState(term, 0, commit), role, applied ?? commit, conf ?? s_three);
 
-    private void Violates(string invariant, MemberState state, MemoryLogStorage log) =>
+    private void Violates(string invariant, MemberState state, EntryStore log) =>
         Assert.Equal(invariant, Assert.Throws<InvariantViolationException>(() => _invariants.Observe(state, log)).Invariant);
 }

@@ -29,20 +29,25 @@ internal sealed record GroupSettings(int Voters, int Learners = 0, int Spares = 
     /// <summary>False starts members with the stored commit index, which a torn batch makes unsafe.</summary>
     public bool UsesStartCommit { get; init; } = true;
 
+    /// <summary>Whether members pack their applied entries after each batch, as the node does.</summary>
+    public bool PacksEntries { get; init; }
+
     public static IEnumerable<ulong> Ids(int first, int count) => Enumerable.Range(first, count).Select(id => (ulong)id);
 
-    public MemoryLogStorage FirstLogOf(ulong id)
+    public MemberDisk FirstDiskOf(ulong id)
     {
         var members = new ConfState { Voters = [.. Ids(1, Voters)], Learners = [.. Ids(Voters + 1, Learners)] };
         return id <= (ulong)(Voters + Learners)
-            ? new MemoryLogStorage(new HardState(Bootstrap, 0, Bootstrap), members, Bootstrap, Bootstrap)
-            : new MemoryLogStorage(default, new ConfState(), 0, 0);
+            ? new MemberDisk(new EntryStore(Bootstrap, Bootstrap, members), new HardState(Bootstrap, 0, Bootstrap))
+            : new MemberDisk(new EntryStore(0, 0, new ConfState()), default);
     }
 
-    public RaftConfig ConfigOf(ulong id, ILogStorage log, ulong applied, Random random, IRaftTrace? trace) => new()
+    public RaftConfig ConfigOf(ulong id, Recovered start, ulong applied, Random random, IRaftTrace? trace) => new()
     {
         Id = id,
-        Storage = log,
+        Log = start.Log,
+        HardState = start.HardState,
+        Members = start.Checkpoint.ConfState,
         Applied = applied,
         Random = random,
         Trace = trace,

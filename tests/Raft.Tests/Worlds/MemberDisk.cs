@@ -2,26 +2,25 @@ using WebEtcd.Node.Startup;
 
 namespace WebEtcd.Raft.Tests.Worlds;
 
+/// <summary>The state with which a member starts. The checkpoint is the position of its state machine.</summary>
+internal sealed record Recovered(EntryStore Log, HardState HardState, SnapshotMetadata Checkpoint);
+
 /// <summary>
 /// A member's disk, and the batches and messages that wait for it. A batch has the records that the WAL writes for it,
 /// in the same order, and a crash keeps any prefix of the unsynced records.
 /// </summary>
-internal sealed class MemberDisk(MemoryLogStorage durable)
+internal sealed class MemberDisk(EntryStore durable, HardState hardState)
 {
     private readonly List<Batch> _unsynced = [];
 
-    public MemoryLogStorage Durable => durable;
+    public EntryStore Durable => durable;
+
+    public HardState HardState { get; private set; } = hardState;
 
     public int UnsyncedRecords => _unsynced.Sum(batch => batch.Records.Count);
 
     /// <summary>False if at most a commit index is unsynced.</summary>
     public bool NeedsSync => _unsynced.Exists(batch => batch.MustSync);
-
-    public static IReadOnlyList<Entry> EntriesOf(ILogStorage log)
-    {
-        log.Entries(log.FirstIndex, log.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries);
-        return entries;
-    }
 
     /// <param name="lastIndex">The end of the log before the entries of this batch.</param>
     public void Enqueue(Ready ready, ulong lastIndex)
@@ -73,43 +72,39 @@ internal sealed class MemberDisk(MemoryLogStorage durable)
         _unsynced.Clear();
     }
 
-    /// <summary>The log with which the member starts, and the position of its state machine.</summary>
-    public (MemoryLogStorage Log, SnapshotMetadata Checkpoint) Recover(bool usesStartCommit)
+    public Recovered Recover(bool usesStartCommit)
     {
-        durable.Snapshot(out Snapshot? snapshot);
-        SnapshotMetadata checkpoint = snapshot!.Metadata;
-        IReadOnlyList<Entry> entries = EntriesOf(durable);
-        HardState state = durable.InitialState().HardState;
-        state = state with { Commit = Math.Clamp(state.Commit, checkpoint.Index, durable.LastIndex) };
+        SnapshotMetadata checkpoint = durable.RequestSnapshot()!.Metadata;
+        IReadOnlyList<Entry> entries = durable.ReadAll();
+        HardState state = HardState with { Commit = Math.Clamp(HardState.Commit, checkpoint.Index, durable.LastIndex) };
         ulong proven = StartCommit.Of(state.Commit, entries, GroupSettings.Bootstrap);
         if (usesStartCommit && proven > state.Commit)
         {
             state = state with { Commit = proven };
-            durable.SetHardState(state);
+            HardState = state;
         }
 
-        durable.Term(durable.FirstIndex - 1, out ulong startTerm);
-        var log = new MemoryLogStorage(state, checkpoint.ConfState, durable.FirstIndex - 1, startTerm);
-        log.Append(entries);
-        log.CreateSnapshot(checkpoint.Index, checkpoint.ConfState, default);
-        return (log, checkpoint);
+        var log = new EntryStore(durable.BaseIndex, durable.BaseTerm, checkpoint.ConfState);
+        log.Write(entries);
+        log.RecordSnapshot(checkpoint.Index, checkpoint.ConfState);
+        return new Recovered(log, state, checkpoint);
     }
 
     private void Write(DiskRecord record)
     {
         if (record.Snapshot is { } snapshot)
         {
-            durable.ApplySnapshot(snapshot);
+            durable.RestartAt(snapshot);
         }
 
         if (record.State is { } state)
         {
-            durable.SetHardState(state);
+            HardState = state;
         }
 
         if (record.Entry is { } entry)
         {
-            durable.Append([entry]);
+            durable.Write([entry]);
         }
     }
 

@@ -30,6 +30,7 @@ internal sealed class RandomWorld
         Settings = new GroupSettings(voters, Spares: _changesMembers ? 5 - voters : 0)
         {
             PreVote = seed % 2 == 0,
+            PacksEntries = seed % 3 == 0,
             ElectionTicks = 5,
             HeartbeatTicks = OneOf(1, 1, 2),
             MaxMessageBytes = messageBytes,

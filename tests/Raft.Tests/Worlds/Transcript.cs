@@ -74,7 +74,7 @@ internal sealed class Transcript(bool keepsLines) : IRaftTrace
         }
     }
 
-    public void Add(RaftNode node, MemoryLogStorage log)
+    public void Add(RaftNode node, EntryStore log)
     {
         RaftStatus status = node.Status();
         Add("term, vote, commit", status.HardState.Term, status.HardState.Vote, status.HardState.Commit);

@@ -53,7 +53,7 @@ internal sealed class WorldChecks
             Require(now.Hard.Term > before.Hard.Term || before.Hard.Vote == 0 || now.Hard.Vote == before.Hard.Vote, "OneVote", member);
         }
 
-        HardState stored = member.Disk.Durable.InitialState().HardState;
+        HardState stored = member.Disk.HardState;
         foreach (Message vote in output.Messages.Where(message => message is { Type: MessageType.VoteResponse, Reject: false }))
         {
             Require(stored.Term > vote.Term || (stored.Term, stored.Vote) == (vote.Term, vote.To), "VoteIsDurable", member);

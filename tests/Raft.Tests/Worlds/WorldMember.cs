@@ -20,11 +20,16 @@ internal sealed class Output
 /// </summary>
 internal sealed class WorldMember
 {
+    /// <summary>The released core only reads its store, and relies on its owner to append each batch to it.</summary>
+    public static readonly bool OwnerAppends =
+        typeof(RaftNode).Assembly.GetType("WebEtcd.Raft.ILogStorage") is not null;
+
     private readonly LogRules _rules;
     private readonly GroupSettings _settings;
     private readonly Transcript? _transcript;
     private readonly ChosenRandom _random = new();
     private readonly List<Message> _ownMessages = [];
+    private EntryStore _store;
     private RaftNode _node;
     private Ready? _waiting;
 
@@ -34,7 +39,7 @@ internal sealed class WorldMember
         _settings = settings;
         _rules = settings.WaitsInElections ? new LogRules() : new WithoutElectionWait();
         _transcript = transcript;
-        Disk = new MemberDisk(settings.FirstLogOf(id));
+        Disk = settings.FirstDiskOf(id);
         Start();
     }
 
@@ -42,8 +47,8 @@ internal sealed class WorldMember
 
     public MemberDisk Disk { get; }
 
-    /// <summary>The log in memory, as of the last batch.</summary>
-    public MemoryLogStorage Log { get; private set; }
+    /// <summary>The log that the batches add up to. Between batches, the core's store is ahead of it.</summary>
+    public EntryStore Log { get; private set; }
 
     /// <summary>The state as of the last batch.</summary>
     public MemberState State { get; private set; }
@@ -65,7 +70,7 @@ internal sealed class WorldMember
             Begin(_node.Ready(), output);
         }
 
-        _transcript?.Add(_node, Log);
+        _transcript?.Add(_node, _store);
     }
 
     /// <summary>Also syncs the batches that follow from a sync.</summary>
@@ -81,11 +86,13 @@ internal sealed class WorldMember
     public override string ToString() =>
         $"{Id}: {State.Role}, {State.Hard}, last {Log.LastIndex}, voters {string.Join(' ', State.Conf!.Voters)}";
 
-    [MemberNotNull(nameof(_node), nameof(Log))]
+    [MemberNotNull(nameof(_node), nameof(_store), nameof(Log))]
     private void Start()
     {
-        (Log, SnapshotMetadata checkpoint) = Disk.Recover(_settings.UsesStartCommit);
-        _node = new RaftNode(_settings.ConfigOf(Id, Log, checkpoint.Index, _random, _transcript));
+        Recovered start = Disk.Recover(_settings.UsesStartCommit);
+        (_store, _, SnapshotMetadata checkpoint) = start;
+        Log = OwnerAppends ? _store : Disk.Recover(_settings.UsesStartCommit).Log;
+        _node = new RaftNode(_settings.ConfigOf(Id, start, checkpoint.Index, _random, _transcript));
         State = new MemberState(Id, _node.HardState, RaftRole.Follower, checkpoint.Index, checkpoint.ConfState);
         _waiting = null;
         _ownMessages.Clear();
@@ -107,7 +114,7 @@ internal sealed class WorldMember
             InputKind.Propose => () => Propose(input),
             InputKind.Read => () => _node.ReadIndex(BitConverter.GetBytes(input.Number)),
             InputKind.Compact => () => Compact(number, output),
-            InputKind.Trim => () => Log.Compact(State.Applied),
+            InputKind.Trim => Trim,
             InputKind.AddVoter => () => Propose(ConfChangeType.AddNode, number),
             InputKind.AddLearner => () => Propose(ConfChangeType.AddLearnerNode, number),
             InputKind.Remove => () => Propose(ConfChangeType.RemoveNode, number),
@@ -181,13 +188,19 @@ internal sealed class WorldMember
         Start();
     }
 
+    private void Trim()
+    {
+        _store.DropThrough(State.Applied);
+        Log.DropThrough(State.Applied);
+    }
+
     private void Compact(ulong keptEntries, Output output)
     {
         Sync(int.MaxValue, output);
-        foreach (MemoryLogStorage log in (MemoryLogStorage[])[Log, Disk.Durable])
+        foreach (EntryStore log in (EntryStore[])[_store, Log, Disk.Durable])
         {
-            log.CreateSnapshot(State.Applied, State.Conf!, default);
-            log.Compact(State.Applied - Math.Min(keptEntries, State.Applied));
+            log.RecordSnapshot(State.Applied, State.Conf!);
+            log.DropThrough(State.Applied - Math.Min(keptEntries, State.Applied));
         }
     }
 
@@ -214,13 +227,12 @@ internal sealed class WorldMember
         State = State with { Hard = ready.HardState ?? State.Hard, Role = ready.SoftState?.Role ?? State.Role };
         if (ready.Snapshot is { } snapshot)
         {
-            Log.ApplySnapshot(snapshot);
+            Log.RestartAt(snapshot);
             State = State with { Applied = snapshot.Metadata.Index, Conf = snapshot.Metadata.ConfState };
         }
 
         Disk.Enqueue(ready, Log.LastIndex);
-        Log.Append(ready.Entries);
-        Log.SetHardState(State.Hard);
+        Log.Write(ready.Entries);
         if (wait != DiskWait.None && Disk.UnsyncedRecords > 0)
         {
             _waiting = ready;
@@ -254,6 +266,12 @@ internal sealed class WorldMember
 
         List<Message> promises = [];
         _node.AdvanceBeforeSync(promises);
+        if (_settings.PacksEntries && ready.CommittedEntries.Count > 0)
+        {
+            // After a start, the one extra entry lets packing catch up slowly.
+            _store.Pack(State.Applied, ready.CommittedEntries.Count + 1);
+        }
+
         foreach (Message promise in promises)
         {
             _transcript?.Add("to itself", promise);

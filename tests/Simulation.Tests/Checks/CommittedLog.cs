@@ -11,16 +11,16 @@ internal sealed class CommittedLog
 
     public IReadOnlyList<Entry> Entries => _entries;
 
-    public void Take(ILogStorage log, ulong commit)
+    public void Take(EntryStore log, ulong commit)
     {
         ulong next = (ulong)_entries.Count + 1;
-        if (commit < next || log.FirstIndex > next)
+        ulong last = Math.Min(commit, log.LastIndex);
+        if (last < next || log.FirstIndex > next)
         {
             return;
         }
 
-        log.Entries(next, Math.Min(commit, log.LastIndex) + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries);
-        _entries.AddRange(entries);
+        _entries.AddRange(log.Read(next, last));
     }
 }
 

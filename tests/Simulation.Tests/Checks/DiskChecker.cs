@@ -45,8 +45,9 @@ internal sealed class DiskChecker(MemberLife life, Scheduler scheduler)
 
     public void OnApplied(ulong index)
     {
-        bool changesMembers = life.Runtime.Consensus.Log.Entries(index, index + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries) == LogReadError.None
-            && entries[0].Type != EntryType.Normal;
+        EntryStore log = life.Runtime.Consensus.Log;
+        bool changesMembers = index >= log.FirstIndex && index <= log.LastIndex
+            && log.Read(index, index)[0].Type != EntryType.Normal;
         if (changesMembers && (Durable.HardState.Commit < index || !Has(index)))
         {
             Fail("MembersAreDurable", $"has applied the change of members at {index}");
@@ -106,12 +107,9 @@ internal sealed class DiskChecker(MemberLife life, Scheduler scheduler)
     }
 
     /// <summary>Whether the disk has the entry that the log in memory has at an index. Compacted entries are not compared.</summary>
-    private bool Has(ulong index) => Durable.Entries.Term(index, out ulong stored) switch
-    {
-        LogReadError.Compacted => true,
-        LogReadError.None => life.Runtime.Consensus.Log.Term(index, out ulong term) != LogReadError.None || term == stored,
-        _ => false,
-    };
+    private bool Has(ulong index) => Durable.Entries.FindTerm(index) is { } stored
+        ? life.Runtime.Consensus.Log.FindTerm(index) is not { } term || term == stored
+        : index < Durable.Entries.BaseIndex;
 
     private void Fail(string invariant, string what) => throw new InvariantViolationException(
         invariant, $"member {life.Member.Id} {what}, and its disk has {Durable.HardState} and entries up to {Durable.Entries.LastIndex}");

@@ -19,7 +19,7 @@ internal sealed class DurableLog : IWalPages
     private WalStart _start;
     private WalPosition _end;
 
-    public MemoryLogStorage Entries { get; private set; } = EmptyLog(default);
+    public EntryStore Entries { get; private set; } = EmptyLog(default);
 
     public HardState HardState { get; private set; }
 
@@ -65,7 +65,7 @@ internal sealed class DurableLog : IWalPages
 
     public string PathOf(long page) => Path.Combine(s_logDirectory, WalSegments.NameOf(Geometry.SegmentOf(page << Geometry.PageBits)));
 
-    private static MemoryLogStorage EmptyLog(WalStart start) => new(default, new ConfState(), start.Index, start.Term);
+    private static EntryStore EmptyLog(WalStart start) => new(start.Index, start.Term, new ConfState());
 
     private static MetaRecord ReadMeta(SimulatedDisk disk)
     {
@@ -87,7 +87,7 @@ internal sealed class DurableLog : IWalPages
         }
         else if (record.Index > _start.Index)
         {
-            Entries.Append([new Entry(record.Term, record.Index, (EntryType)record.EntryType, record.Payload)]);
+            Entries.Write([new Entry(record.Term, record.Index, (EntryType)record.EntryType, record.Payload)]);
         }
         else if (Entries.LastIndex > _start.Index)
         {

@@ -33,9 +33,9 @@ internal sealed class HistoryChecks(DrillWorld world)
 
     private static bool DoLogsDiffer(MemberLife follower, MemberLife leader)
     {
-        MemoryLogStorage log = leader.Runtime.Consensus.Log;
+        EntryStore log = leader.Runtime.Consensus.Log;
         ulong index = follower.State.AppliedIndex;
-        return index > log.LastIndex || (log.Term(index, out ulong term) == LogReadError.None && term != follower.State.AppliedTerm);
+        return index > log.LastIndex || (log.FindTerm(index) is { } term && term != follower.State.AppliedTerm);
     }
 
     private bool Step()

@@ -33,8 +33,8 @@ internal class JoinChecks(JoinWorld world)
 
         // The first life of a cluster has only the entries that add the founders.
         overseer = _overseers[clusterId] = new Overseer(isBlind: false);
-        MemoryLogStorage log = life.Runtime.Consensus.Log;
-        log.Entries(1, log.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries);
+        EntryStore log = life.Runtime.Consensus.Log;
+        IReadOnlyList<Entry> entries = log.BaseIndex == 0 ? log.ReadAll() : [];
         foreach (Entry entry in entries)
         {
             overseer.Introduce(ConfChange.Decode(entry.Type, entry.Data.Span).NodeId, life);

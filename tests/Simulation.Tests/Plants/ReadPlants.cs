@@ -16,7 +16,7 @@ internal abstract class HastyAnswers : Tampering
         life.Runtime.Consensus.Inbox.Post(node =>
         {
             HardState state = node.HardState;
-            life.Runtime.Consensus.Log.Term(state.Commit, out ulong termOfCommit);
+            ulong termOfCommit = life.Runtime.Consensus.Log.FindTerm(state.Commit) ?? 0;
             if (life.IsLeader && message.Term == state.Term && Answers(node.Membership, message.From, termOfCommit == state.Term))
             {
                 life.Port.Send([new Message

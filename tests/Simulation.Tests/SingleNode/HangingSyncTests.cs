@@ -66,7 +66,7 @@ public sealed class HangingSyncTests : IDisposable
         await Task.WhenAll(flush, checkpoint).Soon();
         Assert.Equal(replacement, _storage.DurableBatch);
         Checks.DurableLog durable = new Checks.DurableLog().Refresh(_disk.Inner);
-        durable.Entries.Term(2, out ulong term);
+        ulong term = durable.Entries.FindTerm(2) ?? 0;
         Assert.Equal((2UL, 2UL), (durable.CheckpointIndex, term));
     }
 

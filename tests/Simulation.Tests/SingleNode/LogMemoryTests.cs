@@ -19,12 +19,8 @@ public sealed class LogMemoryTests
             await node.Keys.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("key") }, CallContext.None);
         }
 
-        MemoryLogStorage log = node.Runtime.Consensus.Log;
-        Entry ReadFirstPut()
-        {
-            log.Entries(log.LastIndex - 1, log.LastIndex, ulong.MaxValue, out IReadOnlyList<Entry> entries);
-            return entries[0];
-        }
+        EntryStore log = node.Runtime.Consensus.Log;
+        Entry ReadFirstPut() => log.Read(log.LastIndex - 1, log.LastIndex - 1)[0];
 
         var reads = new TaskCompletionSource<(Entry, Entry)>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Runtime.Consensus.Inbox.Post(_ => reads.SetResult((ReadFirstPut(), ReadFirstPut())));

@@ -28,7 +28,7 @@ public sealed class ConsensusInvariants
     public ulong CommittedIndex => _firstCommitted + (ulong)_committed.Count - 1;
 
     /// <summary>Adds a member without checking it. Add all founders of a group before the first call of <see cref="Observe"/>.</summary>
-    public void Introduce(in MemberState state, ILogStorage log)
+    public void Introduce(in MemberState state, EntryStore log)
     {
         WatchedMember member = MemberOf(state.Id);
         member.State = state with { Hard = state.Hard with { Commit = 0 } };
@@ -38,14 +38,14 @@ public sealed class ConsensusInvariants
     /// <summary>Checks a member after a change.</summary>
     /// <param name="log">The log in the member's memory.</param>
     /// <param name="durable">The log on its disk; null when it is the same.</param>
-    public void Observe(in MemberState state, ILogStorage log, ILogStorage? durable = null)
+    public void Observe(in MemberState state, EntryStore log, EntryStore? durable = null)
     {
         WatchedMember member = MemberOf(state.Id);
         Check(member, state, member.Update(log, durable));
     }
 
     /// <summary>As <see cref="Observe"/>, for a member that has restarted: its whole log is read again.</summary>
-    public void ObserveRestart(in MemberState state, ILogStorage log, ILogStorage? durable = null)
+    public void ObserveRestart(in MemberState state, EntryStore log, EntryStore? durable = null)
     {
         WatchedMember member = MemberOf(state.Id);
         member.Log.Forget();
@@ -56,7 +56,7 @@ public sealed class ConsensusInvariants
 
     /// <summary>A member has crashed: it no longer leads, and only the log on its disk counts.</summary>
     /// <param name="storedCommit">The commit index on that disk. Later entries there may have been replaced in memory only.</param>
-    public void ObserveCrash(ulong id, ILogStorage durable, ulong storedCommit = ulong.MaxValue)
+    public void ObserveCrash(ulong id, EntryStore durable, ulong storedCommit = ulong.MaxValue)
     {
         WatchedMember member = MemberOf(id);
         bool hasLost = member.Update(durable, durable: null);

@@ -39,7 +39,7 @@ internal sealed class LogMirror(Dictionary<(ulong Index, ulong Term), ulong> pre
     }
 
     /// <summary>Reads the changes of the log. Returns true when an entry was removed other than by compaction.</summary>
-    public bool Update(ILogStorage log)
+    public bool Update(EntryStore log)
     {
         ulong before = LastIndex;
         bool hasLost = Rebase(log);
@@ -72,27 +72,24 @@ internal sealed class LogMirror(Dictionary<(ulong Index, ulong Term), ulong> pre
         BaseIndex = _baseTerm = _baseHash = 0;
     }
 
-    private static Entry EntryAt(ILogStorage log, ulong index) =>
-        log.Entries(index, index + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries) == LogReadError.None && entries.Count == 1
-            ? entries[0]
-            : throw new InvariantViolationException("The log", $"entry {index} of [{log.FirstIndex}, {log.LastIndex}] cannot be read");
+    private static Entry EntryAt(EntryStore log, ulong index) => log.Read(index, index)[0];
 
-    private bool IsHere(ILogStorage log, ulong index)
+    private bool IsHere(EntryStore log, ulong index)
     {
         Entry theirs = EntryAt(log, index);
         Entry ours = _entries[Position(index)];
         return ReferenceEquals(ours, theirs) || (ours.Term == theirs.Term && ours.Type == theirs.Type && ours.Data.Span.SequenceEqual(theirs.Data.Span));
     }
 
-    private bool Rebase(ILogStorage log)
+    private bool Rebase(EntryStore log)
     {
-        ulong baseIndex = log.FirstIndex - 1;
+        ulong baseIndex = log.BaseIndex;
         if (baseIndex == BaseIndex && (baseIndex > 0 || _baseTerm == 0))
         {
             return false;
         }
 
-        log.Term(baseIndex, out ulong term);
+        ulong term = log.BaseTerm;
         if (baseIndex > BaseIndex && TermAt(baseIndex) == term)
         {
             _baseHash = HashAt(baseIndex);

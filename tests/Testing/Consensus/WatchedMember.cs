@@ -26,7 +26,7 @@ internal sealed class WatchedMember(ulong id, Dictionary<(ulong Index, ulong Ter
     public ulong CheckedApplied { get; set; }
 
     /// <summary>Reads the changes of the logs. Returns true when an entry was lost.</summary>
-    public bool Update(ILogStorage log, ILogStorage? durable)
+    public bool Update(EntryStore log, EntryStore? durable)
     {
         bool hasLost = Log.Update(log);
         if (durable is null)

@@ -13,7 +13,7 @@ namespace WebEtcd.Node.Services.Inspection;
 /// decodes them.
 /// </summary>
 internal sealed class RaftLogService(
-    DriverInbox inbox, MemoryLogStorage log, ConsensusState state, NodeStorage storage, ResponseHeaders headers, Authorizer authorizer, MonotonicClock clock) : IRaftLogService
+    DriverInbox inbox, EntryStore log, ConsensusState state, NodeStorage storage, ResponseHeaders headers, Authorizer authorizer, MonotonicClock clock) : IRaftLogService
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
@@ -32,7 +32,8 @@ internal sealed class RaftLogService(
 
         // The continuation must not run on the raft thread.
         var result = new TaskCompletionSource<(RaftLogMarks, IReadOnlyList<Entry>)>(TaskCreationOptions.RunContinuationsAsynchronously);
-        inbox.Post(node => result.TrySetResult((ReadMarks(node, checkpointIndex), ReadEntries(lastIndex, limit))));
+        inbox.Post(node =>
+            result.TrySetResult((ReadMarks(node, checkpointIndex), ReadEntries(node, lastIndex, limit))));
         try
         {
             return await result.Task.WaitAsync(ReadTimeout, clock.Time, cancellation);
@@ -46,21 +47,24 @@ internal sealed class RaftLogService(
     private RaftLogMarks ReadMarks(RaftNode node, ulong checkpointIndex)
     {
         RaftStatus status = node.Status();
+
+        // Raft may have replaced durable entries in this step.
+        ulong durableIndex = Math.Min(state.DurableIndex, node.LastHandedOutIndex);
         return new RaftLogMarks(
-            headers.MemberId, status.HardState.Term, log.FirstIndex, state.DurableIndex, log.LastIndex,
+            headers.MemberId, status.HardState.Term, log.FirstIndex, durableIndex, node.LastHandedOutIndex,
             status.HardState.Commit, state.AppliedIndex, checkpointIndex);
     }
 
     /// <summary>Later appends do not change the result.</summary>
-    private IReadOnlyList<Entry> ReadEntries(ulong lastIndex, ulong limit)
+    private IReadOnlyList<Entry> ReadEntries(RaftNode node, ulong lastIndex, ulong limit)
     {
-        ulong newestIndex = lastIndex == 0 ? log.LastIndex : lastIndex;
-        if (newestIndex > log.LastIndex || newestIndex < log.FirstIndex)
+        ulong newestIndex = lastIndex == 0 ? node.LastHandedOutIndex : lastIndex;
+        if (newestIndex > node.LastHandedOutIndex || newestIndex < log.FirstIndex)
         {
             return [];
         }
 
         ulong oldestIndex = newestIndex - log.FirstIndex < limit ? log.FirstIndex : newestIndex - limit + 1;
-        return log.Entries(oldestIndex, newestIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries) == LogReadError.None ? entries : [];
+        return log.Read(oldestIndex, newestIndex);
     }
 }

@@ -108,8 +108,8 @@ public sealed class RaftLogServiceTests
 
     private static List<InternalRaftRequest> Requests(AuthNode node)
     {
-        MemoryLogStorage log = node.Runtime.Consensus.Log;
-        log.Entries(log.FirstIndex, log.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry> entries);
+        EntryStore log = node.Runtime.Consensus.Log;
+        IReadOnlyList<Entry> entries = log.ReadAll();
         return [.. entries.Where(entry => entry.Type == EntryType.Normal && entry.Data.Length > 0).Select(entry => InternalRaftRequest.Parser.ParseFrom(entry.Data.Span))];
     }
 }

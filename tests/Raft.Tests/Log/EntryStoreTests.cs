@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace WebEtcd.Raft.Tests;
 
-public sealed class MemoryLogStorageTests
+public sealed class EntryStoreTests
 {
     private static readonly ConfState Voters = new() { Voters = [1, 2, 3] };
 
@@ -11,20 +11,20 @@ public sealed class MemoryLogStorageTests
     [InlineData(200)]
     public void Large_payloads_of_removed_entries_can_be_collected(int smallCount)
     {
-        var storage = new MemoryLogStorage(default, Voters, 0, 0);
+        var storage = new EntryStore(0, 0, Voters);
         Append(storage, smallCount, payloadBytes: 1);
-        storage.Compact(storage.LastIndex);
+        storage.DropThrough(storage.LastIndex);
         WeakReference[] payloads = Append(storage, count: 10, payloadBytes: 1_000_000);
-        storage.Compact(storage.LastIndex - 1);
+        storage.DropThrough(storage.LastIndex - 1);
         GC.Collect();
         Assert.Equal([9], Enumerable.Range(0, 10).Where(position => payloads[position].IsAlive));
         Assert.Equal(1_000_000, storage.PayloadBytes(storage.LastIndex));
 
         [MethodImpl(MethodImplOptions.NoInlining)]
-        static WeakReference[] Append(MemoryLogStorage storage, int count, int payloadBytes)
+        static WeakReference[] Append(EntryStore storage, int count, int payloadBytes)
         {
             byte[][] payloads = [.. Enumerable.Range(0, count).Select(_ => new byte[payloadBytes])];
-            storage.Append([.. payloads.Select((payload, position) => new Entry(1, storage.LastIndex + 1 + (ulong)position, EntryType.Normal, payload))]);
+            storage.Write([.. payloads.Select((payload, position) => new Entry(1, storage.LastIndex + 1 + (ulong)position, EntryType.Normal, payload))]);
             return [.. payloads.Select(payload => new WeakReference(payload))];
         }
     }
@@ -32,48 +32,49 @@ public sealed class MemoryLogStorageTests
     [Fact]
     public void Entries_that_were_read_do_not_change_when_the_log_is_truncated()
     {
-        MemoryLogStorage storage = FiveEntries();
-        storage.Entries(4, 6, ulong.MaxValue, out IReadOnlyList<Entry>? before);
-        storage.Append(Entries.Of(5, 9, 9, 9));
-        storage.Append(Entries.Of(4, 10));
-        storage.Append(Entries.Of(5, 11, 11));
+        EntryStore storage = FiveEntries();
+        IReadOnlyList<Entry> before = storage.Read(4, 5);
+        storage.Write(Entries.Of(5, 9, 9, 9));
+        storage.Write(Entries.Of(4, 10));
+        storage.Write(Entries.Of(5, 11, 11));
         Assert.Equal([2UL, 2UL], before.Select(entry => entry.Term));
     }
 
     [Fact]
     public void Snapshots_are_recorded_and_older_ones_ignored()
     {
-        MemoryLogStorage storage = FiveEntries();
-        storage.CreateSnapshot(5, Voters, "five"u8.ToArray());
-        storage.CreateSnapshot(4, Voters, "four"u8.ToArray());
-        storage.Snapshot(out Snapshot? snapshot);
-        Assert.Equal((5UL, 2UL, 4), (snapshot!.Metadata.Index, snapshot.Metadata.Term, snapshot.Data.Length));
-        Assert.Throws<RaftInvariantException>(() => storage.CreateSnapshot(9, Voters, default));
+        EntryStore storage = FiveEntries();
+        storage.RecordSnapshot(5, Voters);
+        storage.RecordSnapshot(4, new ConfState());
+        Assert.Equal(new SnapshotMetadata(5, 2, Voters), storage.RequestSnapshot()!.Metadata);
+        Assert.Throws<RaftInvariantException>(() => storage.RecordSnapshot(9, Voters));
     }
 
     [Fact, Trait("Rule", "27")]
     public void A_snapshot_before_removed_entries_is_not_handed_out()
     {
-        MemoryLogStorage storage = FiveEntries();
-        storage.CreateSnapshot(4, Voters, default);
-        storage.Compact(5);
+        EntryStore storage = FiveEntries();
+        storage.RecordSnapshot(4, Voters);
+        storage.DropThrough(5);
         Assert.False(storage.IsSnapshotWanted);
-        Assert.Equal((LogReadError.SnapshotTemporarilyUnavailable, null), (storage.Snapshot(out Snapshot? snapshot), snapshot));
+        Assert.Null(storage.RequestSnapshot());
+        Assert.True(storage.IsSnapshotWanted);
+        storage.RecordSnapshot(4, Voters);
         Assert.True(storage.IsSnapshotWanted);
 
-        storage.CreateSnapshot(5, Voters, default);
+        storage.RecordSnapshot(5, Voters);
         Assert.False(storage.IsSnapshotWanted);
-        Assert.Equal((LogReadError.None, 5UL), (storage.Snapshot(out snapshot), snapshot!.Metadata.Index));
+        Assert.Equal(5UL, storage.RequestSnapshot()!.Metadata.Index);
     }
 
     [Fact]
     public void A_snapshot_from_the_leader_replaces_everything_and_an_older_one_is_refused()
     {
-        MemoryLogStorage storage = FiveEntries();
-        storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(9, 8, new ConfState { Voters = [7] }), default));
+        EntryStore storage = FiveEntries();
+        storage.RestartAt(new Snapshot(new SnapshotMetadata(9, 8, new ConfState { Voters = [7] }), default));
         Assert.Equal((10UL, 9UL), (storage.FirstIndex, storage.LastIndex));
-        Assert.Equal([7UL], storage.InitialState().ConfState.Voters);
-        Assert.Throws<RaftInvariantException>(() => storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(8, 8, Voters), default)));
+        Assert.Equal([7UL], storage.RequestSnapshot()!.Metadata.ConfState.Voters);
+        Assert.Throws<RaftInvariantException>(() => storage.RestartAt(new Snapshot(new SnapshotMetadata(8, 8, Voters), default)));
     }
 
     [Fact]
@@ -81,7 +82,7 @@ public sealed class MemoryLogStorageTests
     {
         const int Seed = 5;
         var random = new Random(Seed);
-        var storage = new MemoryLogStorage(default, Voters, 0, 0);
+        var storage = new EntryStore(0, 0, Voters);
         var model = new SortedDictionary<ulong, ulong>();
         ulong first = 1UL;
         for (int step = 0; step < 5000; step++)
@@ -90,17 +91,17 @@ public sealed class MemoryLogStorageTests
             if (random.Next(10) == 0 && last >= first)
             {
                 first = first + (ulong)random.NextInt64((long)(last - first + 1)) + 1;
-                storage.Compact(first - 1);
+                storage.DropThrough(first - 1);
                 model.Keys.Where(index => index < first).ToList().ForEach(index => model.Remove(index));
                 continue;
             }
 
             ulong from = random.Next(4) == 0 ? first + (ulong)random.NextInt64((long)(last + 2 - first)) : last + 1;
             Entry[] added = Entries.Of(from, [.. Enumerable.Repeat((ulong)step + 1, random.Next(1, 40))]);
-            storage.Append(added);
+            storage.Write(added);
             model.Keys.Where(index => index >= from).ToList().ForEach(index => model.Remove(index));
             Array.ForEach(added, entry => model[entry.Index] = entry.Term);
-            storage.Entries(first, storage.LastIndex + 1, ulong.MaxValue, out IReadOnlyList<Entry>? entries);
+            IReadOnlyList<Entry> entries = storage.Read(first, storage.LastIndex);
             Assert.True(model.SequenceEqual(entries.Select(entry => KeyValuePair.Create(entry.Index, entry.Term))), $"seed {Seed}, step {step}");
         }
     }
@@ -108,16 +109,17 @@ public sealed class MemoryLogStorageTests
     [Fact]
     public void A_snapshot_can_be_recorded_again_but_only_a_newer_one_can_be_applied()
     {
-        MemoryLogStorage storage = FiveEntries();
-        storage.CreateSnapshot(2, Voters, default);
-        storage.CreateSnapshot(2, Voters, "again"u8.ToArray());
-        storage.Snapshot(out Snapshot? snapshot);
-        Assert.Equal(5, snapshot!.Data.Length);
-        Assert.Throws<RaftInvariantException>(() => storage.ApplySnapshot(snapshot));
+        EntryStore storage = FiveEntries();
+        storage.RecordSnapshot(2, new ConfState());
+        storage.RecordSnapshot(2, Voters);
+        Snapshot snapshot = storage.RequestSnapshot()!;
+        Assert.Same(Voters, snapshot.Metadata.ConfState);
+        Assert.Throws<RaftInvariantException>(() => storage.RestartAt(snapshot));
 
-        storage.Compact(3);
-        storage.Snapshot(out _);
-        storage.ApplySnapshot(new Snapshot(new SnapshotMetadata(7, 3, Voters), default));
+        storage.DropThrough(3);
+        storage.RequestSnapshot();
+        storage.RestartAt(new Snapshot(new SnapshotMetadata(7, 3, Voters), default));
+        Assert.NotNull(storage.RequestSnapshot());
         Assert.Equal((7UL, 0L, false), (storage.LastIndex, storage.Bytes, storage.IsSnapshotWanted));
     }
 
@@ -129,18 +131,21 @@ public sealed class MemoryLogStorageTests
     [InlineData(1, EntryType.Normal, 128, 135)]
     public void A_size_limit_counts_the_encoded_bytes(ulong term, EntryType type, int payloadBytes, ulong encoded)
     {
-        var storage = new MemoryLogStorage(default, Voters, 0, 0);
-        storage.Append([new Entry(term, 1, type, new byte[payloadBytes]),
+        var storage = new EntryStore(0, 0, Voters);
+        storage.Write([new Entry(term, 1, type, new byte[payloadBytes]),
             new Entry(term, 2, type, new byte[payloadBytes])]);
-        storage.Entries(1, 3, (2 * encoded) - 1, out IReadOnlyList<Entry> below);
-        storage.Entries(1, 3, 2 * encoded, out IReadOnlyList<Entry> exact);
-        Assert.Equal((1, 2), (below.Count, exact.Count));
+        for (ulong packed = 0; packed <= 2; packed++)
+        {
+            storage.Pack(packed, 1);
+            ulong[] limits = [0, (2 * encoded) - 1, 2 * encoded];
+            Assert.Equal([1, 1, 2], limits.Select(limit => storage.Read(1, 2, limit).Count));
+        }
     }
 
-    private static MemoryLogStorage FiveEntries()
+    private static EntryStore FiveEntries()
     {
-        var storage = new MemoryLogStorage(default, Voters, 0, 0);
-        storage.Append(Entries.Of(1, 1, 1, 1, 2, 2));
+        var storage = new EntryStore(0, 0, Voters);
+        storage.Write(Entries.Of(1, 1, 1, 1, 2, 2));
         return storage;
     }
 }
