@@ -136,7 +136,7 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
 {
     private const string Usage = """
         Usage: webetcd changes [flags]
-        Shows who changed which keys, and when: the last changes, or the changes of a period. The oldest change comes first.
+        Shows who changed which keys, and when: the latest changes, or those in a time range. The oldest change comes first.
         It asks the first member of --endpoints that answers.
         """;
 
@@ -153,11 +153,11 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
         FilterFlag("address", "Only changes from this address, or from all addresses that begin with this text, such as 10.0."),
         FilterFlag("client", "Only changes by clients with this text in their name."),
         FilterFlag("note", "Only changes with this text in their note."),
-        FilterFlag("way", "Only changes by this API: grpc, rest, dashboard, lease-expiry or server."),
+        FilterFlag("way", "Only changes made through this API: grpc, rest, dashboard, lease-expiry or server."),
         FilterFlag("kind", "Only create, update or delete."),
         new("limit", "100", "Maximum number of changes; older changes are left out. With --since, the default is no limit.", (o, v) => o.MaxChanges = FlagText.ParseCount(v, 1)),
-        new("follow", "false", "Continue with new changes.", (o, v) => o.FollowsNewChanges = FlagText.ParseBoolean(v)) { IsSwitch = true, Aliases = ["f"] },
-        new("write-out", "simple", "simple, or json for one object a line.", (o, v) => o.WritesJson = FlagText.ParseChoice(v, "simple", "json") == "json")
+        new("follow", "false", "Keep streaming new changes.", (o, v) => o.FollowsNewChanges = FlagText.ParseBoolean(v)) { IsSwitch = true, Aliases = ["f"] },
+        new("write-out", "simple", "simple, or json for one object per line.", (o, v) => o.WritesJson = FlagText.ParseChoice(v, "simple", "json") == "json")
         {
             Aliases = ["w"],
             Repeats = Repeats.AsInEtcd,

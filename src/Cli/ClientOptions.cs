@@ -79,7 +79,7 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
             (o, v) => o.Password = v) { IsSecret = true, Repeats = Repeats.AsInEtcd };
         yield return new(
             "cacert", "",
-            "Trust the certificates of the authorities in this file, instead of the system's.",
+            "Trust the CA certificates in this file, instead of the system's.",
             (o, v) => o.Tls = o.Tls with { AuthorityFile = FlagText.RequireText(v) }) { Aliases = ["ca-file"], Repeats = Repeats.AsInEtcd };
         yield return new(
             "cert", "",
@@ -91,7 +91,7 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
             (o, v) => o.Tls = o.Tls with { KeyFile = FlagText.RequireText(v) }) { Aliases = ["key-file"], Repeats = Repeats.AsInEtcd };
         yield return new(
             "insecure-skip-tls-verify", "false",
-            "Accept any certificate of a member.",
+            "Do not verify the members' certificates.",
             (o, v) => o.Tls = o.Tls with { SkipsVerification = FlagText.ParseBoolean(v) }) { IsSwitch = true, Repeats = Repeats.AsInEtcd };
     }
 

@@ -25,7 +25,7 @@ internal sealed class CopyFlags
         yield return new(
             "compare", "false",
             "Compare the data of the members and their backups, and say how to recover from the newest data.\n"
-            + "    This happens by itself if a member does not serve.",
+            + "    This happens automatically if a member is not serving requests.",
             (o, v) => flags(o).AlwaysCompares = FlagText.ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             "data-dir", "",

@@ -220,14 +220,14 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
     private const string Usage = """
         Usage: webetcd doctor [flags]
         Lists the problems that members find in the cluster and in themselves, and how to solve them.
-        If there is a problem, it asks the other members too. After a disaster, it compares their data and prints one plan.
+        If there is a problem, it asks the other members too. For disaster recovery, it compares their data and prints one plan.
         Ends with what was checked and what could not be. Several endpoints must form one cluster.
         Exit codes: 0 no problems, 1 problems, 2 bad arguments.
         """;
 
     private static readonly Flag<DoctorOptions>[] Flags =
     [
-        new("bundle", "", "Also write a zip file for support: findings, cluster, settings, log and metrics of the first member,\n    without keys, values or secrets. With authentication, only root may do so.", (o, v) => o.BundleFile = FlagText.RequireText(v)),
+        new("bundle", "", "Also write a support bundle (zip): findings, cluster, settings, log and metrics of the first member,\n    without keys, values or secrets. With authentication, only root may do so.", (o, v) => o.BundleFile = FlagText.RequireText(v)),
         .. CopyFlags.Of<DoctorOptions>(o => o.Copies),
     ];
 

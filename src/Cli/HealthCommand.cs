@@ -47,7 +47,7 @@ internal sealed class HealthOptions() : ClientOptions<HealthOptions>("health", U
     private const string Usage = """
         Usage: webetcd health [flags]
         Checks that nodes are healthy: they have a leader, answer reads, and raise no alarm.
-        Each node is checked by itself. Only webetcd doctor checks that they form one cluster.
+        Each node is checked separately. Only webetcd doctor checks that they form one cluster.
         --endpoints may also name metrics URLs (--listen-metrics-urls). The check needs no user, so --user has no effect.
         Exit codes: 0 all nodes are healthy, 1 a node is unhealthy or does not answer, 2 bad arguments.
         """;

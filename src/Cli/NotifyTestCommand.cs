@@ -81,7 +81,7 @@ internal sealed class NotifyTestOptions() : ClientOptions<NotifyTestOptions>("no
 {
     private const string Usage = """
         Usage: webetcd notify-test [flags]
-        Lets each named member send a test message to its --notify-url, and prints the receiver's answer.
+        Makes each named member send a test message to its --notify-url, and prints the receiver's answer.
         With authentication, only root may do so.
         Exit codes: 0 all messages were accepted, 1 one was not, 2 bad arguments.
         """;

@@ -196,18 +196,18 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
 {
     private const string Usage = """
         Usage: webetcd take-over [flags]
-        Lets a cluster that was started with --follow take over from the cluster that it copies: waits for the last
-        revision, compares both histories, and accepts writes. If a step fails, the other cluster stays in charge.
-        --endpoints names members of this cluster, not of the followed one.
+        Makes a standby cluster (one started with --follow) take over from its source: waits for the last
+        revision, compares both histories, and accepts writes. If a step fails, the source remains the active cluster.
+        --endpoints names members of the standby, not of the source.
         Exit codes: 0 done, or ready with --dry-run; 1 not done; 2 bad arguments; 3 no member answers, so the result is unknown.
         """;
 
     private static readonly Flag<TakeOverOptions>[] Flags =
     [
         new("dry-run", "false", "Change nothing; show the steps and what is missing.", (o, v) => o.IsDryRun = FlagText.ParseBoolean(v)) { IsSwitch = true },
-        new("fence", "false", "Let the followed cluster refuse writes first (by a CORRUPT alarm), so that no write is lost\n    while clients still write there. Reads and watches there continue.", (o, v) => o.Fences = FlagText.ParseBoolean(v)) { IsSwitch = true },
-        new("unfence", "false", "Go back: follow the other cluster again and let it accept writes. Only possible until the first write here.", (o, v) => o.Unfences = FlagText.ParseBoolean(v)) { IsSwitch = true },
-        new("without-source", "false", "Take over although the followed cluster does not answer, or was restored or replaced.\n    Its last writes may be missing, and it must not accept writes again.", (o, v) => o.AcceptsLostSource = FlagText.ParseBoolean(v)) { IsSwitch = true },
+        new("fence", "false", "Block writes at the source first (with a CORRUPT alarm), so that no write is lost\n    while clients still write there. Reads and watches there continue.", (o, v) => o.Fences = FlagText.ParseBoolean(v)) { IsSwitch = true },
+        new("unfence", "false", "Become a standby again and unblock writes at the source. Only possible until the first write here.", (o, v) => o.Unfences = FlagText.ParseBoolean(v)) { IsSwitch = true },
+        new("without-source", "false", "Take over even if the source does not answer, or was restored or replaced.\n    Its last writes may be missing, and it must not accept writes again.", (o, v) => o.AcceptsLostSource = FlagText.ParseBoolean(v)) { IsSwitch = true },
     ];
 
     public bool IsDryRun { get; private set; }

@@ -40,7 +40,7 @@
       document.execCommand("insertText", false, fitted);
       say("The text was pasted without the line break at its start or end.");
     } else {
-      say(text.includes("\r") && !isWindows ? "The carriage returns (CR) of the pasted text became ordinary line ends." : "");
+      say(text.includes("\r") && !isWindows ? "The carriage returns (CR) of the pasted text became ordinary line breaks." : "");
     }
   }
 

@@ -131,10 +131,10 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
         Usage: webetcd tls init DIR             Write secret.pem for --tls-secret-file, ca.pem for clients, and root.password.
                webetcd tls browser HOSTS [DIR]  Write browser-N.pem, with which a browser trusts the members and no other site.
                                                 HOSTS is a list like n1,n2,*.etcd.example.com,10.0.0.7,10.0.1.0/24.
-               webetcd tls client NAME [DIR]    Write NAME.crt and NAME.key, with which a program is the user NAME.
-               webetcd tls list [DIR]           Show the certificates that were issued, and those that are withdrawn.
-               webetcd tls withdraw WHAT [DIR]  Lock out certificates. WHAT is a serial number, a .crt file, or a user for all so far.
-               webetcd tls status [DIR]         Show the generations in secret.pem.
+               webetcd tls client NAME [DIR]    Write NAME.crt and NAME.key, a client certificate (mTLS) for the user NAME.
+               webetcd tls list [DIR]           Show the issued and the revoked (withdrawn) certificates.
+               webetcd tls withdraw WHAT [DIR]  Revoke certificates. WHAT is a serial number, a .crt file, or a user (all issued so far).
+               webetcd tls status [DIR]         Show the CA generations in secret.pem.
                webetcd tls rotate trust [DIR]   Step 1 of a rotation: add a new generation.
                webetcd tls rotate switch [DIR]  Step 2: sign with the new generation.
                webetcd tls rotate finish [DIR]  Step 3: remove the old generation.
@@ -150,7 +150,7 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
         new("out", null, "Directory for the files of a client. Default: the current one.", (o, v) => o.OutDirectory = FlagText.RequireText(v)),
         new(
             "unlisted", "false",
-            "Withdraw a user or a serial number that 'tls list' lacks, such as a certificate from an earlier release.",
+            "Revoke by a user or serial number that is not in 'tls list', such as a certificate from an earlier release.",
             (o, v) => o.IsUnlisted = FlagText.ParseBoolean(v)) { IsSwitch = true },
     ];
 

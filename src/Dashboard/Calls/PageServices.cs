@@ -20,9 +20,9 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
 
     public static readonly EtcdError MaskedBackup = new(StatusCode.PermissionDenied, "A backup contains values that are masked on the dashboard (--ui-mask-prefix), so it cannot be downloaded here.");
 
-    public const string RootOnly = "Only users with the role root may do this.";
+    public const string RootOnly = "Only users with the root role may do this.";
 
-    public const string BackupIsForRoot = "A backup contains the keys of all users, so only users with the role root can download it.";
+    public const string BackupIsForRoot = "A backup contains the keys of all users, so only users with the root role can download it.";
 
     private static readonly EtcdError UnreviewedService = new(StatusCode.PermissionDenied, "This dashboard is restricted (--ui=read-only, --ui-mask-prefix) and cannot use this service.");
 

@@ -42,7 +42,7 @@ public sealed record TimeRange(int Minutes, string Until = "")
     /// <summary>Why <see cref="Until"/> is invalid; null when it is valid.</summary>
     public string? Problem(DateTimeOffset now) => Until.Length == 0 || TimeText.TryParse(Until, now, out _)
         ? null
-        : $"“{Until}” is no time: {TimeText.Advise(Until, now)}.";
+        : $"“{Until}” is not a valid time: {TimeText.Advise(Until, now)}.";
 
     public TimeRange Earlier(DateTimeOffset now) => EndingAt(RoundDownIfNow(End(now) ?? now) - TimeSpan.FromMinutes(Minutes), Minutes);
 

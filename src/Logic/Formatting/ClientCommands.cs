@@ -55,7 +55,7 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
             {
                 { IsSelfSigned: true } => $"Add {skip}, because the certificate of this node is self-signed.",
                 { IsFromSecret: true } => "Add --cacert with the path of the cluster's ca.pem.",
-                _ => "Add --cacert with the file of the certificate's authority, unless your system trusts it.",
+                _ => "Add --cacert with the path of the CA certificate, unless your system trusts it.",
             });
             if (Tls.RequiresCertificate)
             {
@@ -65,7 +65,7 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
 
         if (target == CommandTarget.EtcdApi && Address != Endpoint)
         {
-            sentences.Add("If your proxy does not pass gRPC on, give a member's client URL in --endpoints.");
+            sentences.Add("If your proxy does not forward gRPC, give a member's client URL in --endpoints.");
         }
 
         return sentences.Count == 0 ? null : string.Join(' ', sentences);
@@ -79,13 +79,13 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
         if (!isDefault && CallingCommands.Any(command => advice.Contains(command, StringComparison.Ordinal)))
         {
             string flags = CommandText.Of(user is null || SourceFlags is not null ? Flags : [.. TargetFlags, "--user=root"]);
-            sentences.Add($"To reach this cluster, add what the command lacks of “{flags}”.");
+            sentences.Add($"To reach this cluster, add any of “{flags}” that the command lacks.");
             sentences.Add(NoteFor(CommandTarget.EtcdApi));
         }
 
         if (advice.Contains("webetcd tls ", StringComparison.Ordinal))
         {
-            sentences.Add("The last argument of webetcd tls, DIR, is the folder that has secret.pem.");
+            sentences.Add("The last argument of webetcd tls, DIR, is the directory that contains secret.pem.");
             sentences.Add(advice.Contains("tls client", StringComparison.Ordinal) ? "Before it, tls client takes the name of the user." : null);
         }
 

@@ -20,19 +20,19 @@ internal sealed class ConsoleOptions()
         Opens the dashboard on a running etcd or on a backup, on this machine only, until Ctrl+C.
         Endpoints are like host:2379,https://other:2379 or unix:///run/etcd.sock.
         The flags from --endpoints on are those of etcdctl, and can be given as
-        its variables, such as ETCDCTL_CACERT. With authentication on, the user needs the role root.
+        its variables, such as ETCDCTL_CACERT. With authentication on, the user needs the root role.
         A backup is a file, the data directory of a stopped etcd, or s3://bucket/folder/file. For a folder, its newest full backup is used,
-        or with --at a moment of its continuous backup.
+        or with --at a point in time from its continuous backup.
         """;
 
     private static readonly Flag<ConsoleOptions>[] OwnFlags =
     [
         new("port", "0", "Port of the dashboard on 127.0.0.1; 0 for a free one.", (o, v) => o.Port = ParseCount(v, 0, ushort.MaxValue)),
-        new("allow-writes", "false", "Let the pages change keys and leases of the running etcd.", (o, v) => o.AllowsWrites = ParseBoolean(v))
+        new("allow-writes", "false", "Let the dashboard change keys and leases of the running etcd.", (o, v) => o.AllowsWrites = ParseBoolean(v))
         {
             IsSwitch = true,
         },
-        new("cluster-name", "", "Name that the pages show.", (o, v) => o.Label = o.Label with { Name = LabelText.ParseName(v) }),
+        new("cluster-name", "", "Name shown in the dashboard.", (o, v) => o.Label = o.Label with { Name = LabelText.ParseName(v) }),
         new(
             "cluster-color", ClusterLabel.DefaultColor, LabelText.ColorHelp,
             (o, v) => o.Label = o.Label with { Color = LabelText.ParseColor(v) })
@@ -40,7 +40,7 @@ internal sealed class ConsoleOptions()
             Aliases = ["cluster-colour"],
         },
         new("temp-dir", "", "Directory for the temporary copy. Default: the system's.", (o, v) => o.TempDirectory = RequireText(v)),
-        new("at", "", $"Open a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = CheckMoment(v)),
+        new("at", "", $"Open a point in time from a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = CheckMoment(v)),
         new("chain", "", "With --at: which cluster's continuous backup to use, if snapshot list shows several.", (o, v) => o.Chain = v),
         new("key-file", "", "File with the secret of an encrypted backup. With endpoints, the same as --key.", (o, v) => o.SecretFile = RequireText(v)),
         new("s3-endpoint", "", "URL of an S3-compatible store. Default: Amazon S3.", (o, v) => o.S3 = o.S3 with { Endpoint = ParseStore(v) })
@@ -52,11 +52,11 @@ internal sealed class ConsoleOptions()
 
     private static readonly Flag<ConsoleOptions>[] EtcdctlFlags =
     [
-        new("endpoints", DefaultEndpoint, "Client URLs of the etcd. One is enough: the other members are found.", (o, v) => o._endpointList = v)
+        new("endpoints", DefaultEndpoint, "Client URLs of the etcd cluster. One is enough: the other members are discovered.", (o, v) => o._endpointList = v)
         {
             Aliases = ["endpoint"],
         },
-        new("cacert", "", "Trust the authorities in this file, instead of the system's.", (o, v) => o._authorityFile = TextOrNull(v))
+        new("cacert", "", "Trust the CA certificates in this file, instead of the system's.", (o, v) => o._authorityFile = TextOrNull(v))
         {
             Aliases = ["ca-file"],
         },
@@ -71,15 +71,15 @@ internal sealed class ConsoleOptions()
         {
             IsSecret = true,
         },
-        new("insecure-skip-tls-verify", "false", "Accept any certificate of the etcd.", (o, v) => o._skipsVerification = ParseBoolean(v))
+        new("insecure-skip-tls-verify", "false", "Do not verify etcd's certificates.", (o, v) => o._skipsVerification = ParseBoolean(v))
         {
             IsSwitch = true,
         },
-        new("insecure-transport", "true", "Use no TLS for endpoints without a scheme or TLS flags.", (o, v) => o._prefersTls = !ParseBoolean(v))
+        new("insecure-transport", "true", "Do not use TLS for endpoints without a scheme or TLS flags.", (o, v) => o._prefersTls = !ParseBoolean(v))
         {
             IsSwitch = true,
         },
-        new("dial-timeout", "3s", "Time for connecting to a member.", (o, v) => o._dialTimeout = ParseTimeout(v)),
+        new("dial-timeout", "3s", "Timeout for connecting to a member.", (o, v) => o._dialTimeout = ParseTimeout(v)),
         new("discovery-srv", "", "Not supported: name the endpoints.", (o, v) => o._usesDiscovery = v.Length > 0) { Aliases = ["d"] },
     ];
 

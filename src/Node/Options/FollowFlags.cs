@@ -13,32 +13,32 @@ internal static class FollowFlags
     {
         yield return new(
             Section, "follow", "",
-            "Client URLs of a cluster to copy: etcd 3.4 or later, or WebEtcd. This cluster follows it until webetcd take-over. Give all members the same value.",
+            "Client URLs of a source cluster to replicate: etcd 3.4 or later, or WebEtcd. This cluster is its standby until webetcd take-over. Give all members the same value.",
             (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
         yield return new(
             Section, "follow-forward-writes", "false",
-            "This member forwards writes of keys and leases to the followed cluster, instead of refusing them.",
+            "This member forwards key and lease writes to the source, instead of refusing them.",
             (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section,
             "follow-read-only",
             "false",
-            "This member only reads the followed cluster: it never fences it, and refuses takeovers.",
+            "This member only reads the source: it never fences it, and refuses takeovers.",
             (o, v) => o.Follow.IsReadOnly = ParseBoolean(v))
         { IsSwitch = true };
         yield return new(
             Section,
             "follow-compare-interval",
             "1m",
-            "Shortest time between a leader's scheduled comparisons of both histories; 0 for none. A large source is compared less often.",
+            "Minimum interval between a leader's scheduled comparisons of both histories; 0 for none. A large source is compared less often.",
             SetCompareInterval);
-        yield return new(Section, "follow-user", "", "User of the followed cluster with the role root, as NAME:PASSWORD. Lists of processes show flags to others, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
+        yield return new(Section, "follow-user", "", "User with the root role at the source, as NAME:PASSWORD. Flags are visible in process lists, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
         yield return new(Section, "follow-password-file", "", "File with the password of --follow-user.", (o, v) => o.Follow.PasswordFile = PathOrNull(v));
         yield return new(
             Section, "follow-trusted-ca-file", "",
-            "Authorities of the followed cluster's certificates, a PEM file. Default: those of the system.",
+            "CA certificates for verifying the source, a PEM file. Default: the system's CAs.",
             (o, v) => o.Follow.TrustedCaFile = PathOrNull(v));
-        yield return new(Section, "follow-cert-file", "", "Client certificate for the followed cluster, a PEM file.", (o, v) => o.Follow.CertFile = PathOrNull(v));
+        yield return new(Section, "follow-cert-file", "", "Client certificate for the source, a PEM file.", (o, v) => o.Follow.CertFile = PathOrNull(v));
         yield return new(Section, "follow-key-file", "", "Key of --follow-cert-file, a PEM file.", (o, v) => o.Follow.KeyFile = PathOrNull(v));
     }
 

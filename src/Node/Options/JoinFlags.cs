@@ -16,7 +16,7 @@ internal static class JoinFlags
             "join",
             "",
             "Peer URLs of all members, or one name for all their addresses. "
-                + "The member founds, joins or resumes by itself; a quorum replaces it if it loses its data.",
+                + "The member bootstraps, joins or resumes automatically; a quorum replaces it if it loses its data.",
             (o, v) => o.Join.Urls = v.Length == 0 ? [] : ParseUrls(v));
         yield return new(
             Section,

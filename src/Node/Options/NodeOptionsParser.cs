@@ -270,7 +270,7 @@ internal static class FlagHelp
                    webetcd --config-file path
 
             Each flag is also an environment variable: --data-dir is ETCD_DATA_DIR. Flags take precedence over variables, and
-            these over the section WebEtcd of appsettings.json. A YAML file with the names of flags, given with --config-file,
+            these over the WebEtcd section of appsettings.json. A YAML file with flag names as keys, given with --config-file,
             replaces flags and variables.
 
             """);

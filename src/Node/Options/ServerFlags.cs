@@ -32,7 +32,7 @@ internal static class ServerFlags
         yield return new(Section, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "listen-client-http-urls", "",
-            "More URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.",
+            "Additional URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.",
             (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
         yield return new(
             Section, "advertise-client-urls", DefaultClientUrl,
@@ -55,7 +55,7 @@ internal static class ServerFlags
         const string Section = "Cluster";
         yield return new(
             Section, "cluster-name", "",
-            "Name that pages, the login and notifications show, such as production. Give all members the same value.",
+            "Name shown in the dashboard, at sign-in and in notifications, such as production. Give all members the same value.",
             (o, v) => o.Cluster.Label = o.Cluster.Label with { Name = LabelText.ParseName(v) });
         yield return new(
             Section, "cluster-color", ClusterLabel.DefaultColor,
@@ -68,7 +68,7 @@ internal static class ServerFlags
             (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
         yield return new(
             Section, "initial-cluster-state", "new",
-            "At the first start, new allows founding a cluster; existing only joins.",
+            "At the first start, new allows bootstrapping a cluster; existing only joins.",
             (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
         yield return new(
             Section, "initial-cluster-token", "etcd-cluster",
@@ -76,7 +76,7 @@ internal static class ServerFlags
             (o, v) => o.Cluster.InitialClusterToken = v);
         yield return new(
             Section, "strict-reconfig-check", "true",
-            "Reject membership changes that would cost the quorum, except adding a second voter.",
+            "Reject membership changes that would cause quorum loss, except adding a second voter.",
             (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section, "force-new-cluster", "false",
@@ -102,7 +102,7 @@ internal static class ServerFlags
             (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
         yield return new(
             Section, "pre-vote", "true",
-            "Ask the voters before an election, so that a returning member disturbs no leader.",
+            "Poll the voters before an election, so that a rejoining member does not disrupt the leader.",
             (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section, "initial-election-tick-advance", "true",
@@ -110,7 +110,7 @@ internal static class ServerFlags
             (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section, "slow-disk-handover", "true",
-            "A leader with a slow disk, or far from the others, may hand over to a much faster voter.",
+            "A leader with a slow disk, or far from the others, may transfer leadership to a much faster voter.",
             (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
     }
 
@@ -120,7 +120,7 @@ internal static class ServerFlags
         yield return new(Section, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "wal-dir", "",
-            "Directory of the write-ahead log (WAL). Default: where it already is, at first in the data directory.",
+            "Directory of the write-ahead log (WAL). Default: its current location, initially in the data directory.",
             (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
         yield return new(
             Section,
@@ -132,7 +132,7 @@ internal static class ServerFlags
             Section,
             "verify-every",
             "24h",
-            "Read all data from the disk this often, to find damage early; 0 for never.",
+            "Interval between disk scrubs, which detect corruption early. 0 disables scheduled scrubs; unscheduled ones still run.",
             (o, v) => o.Storage.VerifyInterval = ParseDuration(v) is { Ticks: >= 0 } time ? time : throw new FlagFormatException("must not be negative"))
         { IsDuration = true };
         yield return new(
@@ -143,7 +143,7 @@ internal static class ServerFlags
             (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
         yield return new(
             Section, "snapshot-catchup-entries", "5000",
-            "Log entries that a snapshot leaves for slow followers, if space allows.",
+            "Log entries to keep after a snapshot for slow followers, if space allows.",
             (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
         yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
@@ -151,7 +151,7 @@ internal static class ServerFlags
             Section,
             "auto-compaction-retention",
             null,
-            "History to keep, except while following: a duration (a number alone is hours) or revisions; 0 for no automatic compaction. "
+            "History to keep, except on a standby: a duration (a number alone is hours) or revisions; 0 for no automatic compaction. "
                 + "Default: 1h if memory allows, up to 30 days while the history is small; in revision mode 0.",
             SetRetention) { EmptyIsDefault = true };
     }
@@ -161,7 +161,7 @@ internal static class ServerFlags
         const string Section = "Limits";
         yield return new(
             Section, "max-txn-ops", "128",
-            "Maximum comparisons of a transaction, and operations in each branch. Nested transactions get fewer.",
+            "Maximum comparisons per transaction, and operations per branch. Nested transactions get fewer.",
             (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
         yield return new(
             Section, "max-request-bytes", "1572864",
@@ -172,22 +172,22 @@ internal static class ServerFlags
             "memory-limit",
             "0",
             "Memory that the node may use, such as 512MiB or 2G; at least 256MiB. "
-                + "0 for the limit of the container, or else the memory of the machine.",
+                + "0 for the container's limit, or else the machine's memory.",
             (o, v) => o.Limits.MemoryLimitBytes = MemoryLimitText.Parse(v)) { EmptyIsDefault = true };
         yield return new(
             Section,
             "max-concurrent-streams",
             "4294967295",
-            "Maximum open gRPC streams of a connection. At most 16384 are served.",
+            "Maximum open gRPC streams per connection. At most 16384 are served.",
             (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
         yield return new(
             Section, "grpc-keepalive-interval", "1m",
-            "Silence after which the server pings an HTTP/2 client; 0 for no pings.",
+            "Idle time after which the server pings an HTTP/2 client; 0 for no pings.",
             (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
         yield return new(Section, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };
         yield return new(
             Section, "watch-progress-notify-interval", "10m",
-            "Interval of progress notifications that idle watchers ask for.",
+            "Interval between progress notifications for idle watchers that request them.",
             (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
     }
 
@@ -205,7 +205,7 @@ internal static class ServerFlags
         yield return new(Section, "log-level", "info", "debug, info, warn, error, panic or fatal.", (o, v) => o.Log.Level = ParseLevel(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "log-format", "json",
-            "json or console. If unset, a terminal and the journal of systemd get short lines.",
+            "json or console. If unset, a terminal and the systemd journal get short lines.",
             (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
         yield return new(Section, "log-outputs", "default", "stdout, stderr, or files to append to. default is stderr.", (o, v) => o.Log.Outputs = ParseList(v) is { Count: > 0 } outputs ? outputs : ["default"]) { Aliases = ["log-output"], EmptyIsDefault = true };
     }
@@ -231,7 +231,8 @@ internal static class ServerFlags
             Section,
             "root-password-file",
             "",
-            "File with a password for root. A start with a quorum turns disabled authentication on with it, also after auth disable. Not with --follow.",
+            "File with a password for root. At startup with a quorum, enables authentication with it if disabled, "
+                + "even after auth disable. Cannot be used with --follow.",
             (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
         yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
         yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
@@ -241,7 +242,7 @@ internal static class ServerFlags
             (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
         yield return new(
             Section, "allow-insecure-listen", "false",
-            "Beyond loopback, allow client and peer URLs without TLS, a peer port that requires no certificates, "
+            "On non-loopback addresses, allow client and peer URLs without TLS, a peer port that requires no certificates, "
                 + "and --tls-secret-file without authentication.",
             (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
     }
@@ -249,24 +250,24 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Monitoring()
     {
         const string Section = "Monitoring";
-        yield return new(Section, "metrics", "basic", "basic, or extensive to include the durations of gRPC calls.", (o, v) => o.Metrics.IsExtensive = ParseChoice(v, "basic", "extensive") == "extensive") { EmptyIsDefault = true };
+        yield return new(Section, "metrics", "basic", "basic, or extensive to include gRPC latency histograms.", (o, v) => o.Metrics.IsExtensive = ParseChoice(v, "basic", "extensive") == "extensive") { EmptyIsDefault = true };
         yield return new(Section, "experimental-warning-apply-duration", "100ms", "Requests that take longer to apply count as slow in /metrics.", (o, v) => o.Metrics.SlowApply = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-apply-duration"] };
         yield return new(
             Section,
             "experimental-warning-unary-request-duration",
             "300ms",
-            "Log unary gRPC calls that take longer, at most 10 in 10 s; 0 to log none.",
+            "Log unary gRPC requests that take longer, at most 10 in 10 s; 0 to log none.",
             (o, v) => o.Limits.SlowCall = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-unary-request-duration"] };
         yield return new(
             Section, "notify-url", "",
-            "Webhook that gets a message when a lasting problem needs attention, and when it is solved.",
+            "Webhook that gets a message when a persistent problem needs attention, and when it is resolved.",
             (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
         yield return new(Section, "notify-format", "auto", "Format of these messages: json, slack, teams, discord, google-chat or alertmanager. auto chooses by the URL.", (o, v) => o.Notifications.Format = v == "auto" ? null : MessageFormats.ByName[ParseChoice(v, ["auto", .. MessageFormats.ByName.Keys])]) { EmptyIsDefault = true };
         yield return new(
             Section,
             "listen-metrics-urls",
             "",
-            "More URLs, only for /metrics, /health, /livez and /readyz. With https, the client port's TLS flags apply.",
+            "Additional URLs, only for /metrics, /health, /livez and /readyz. With https, the client port's TLS flags apply.",
             (o, v) => o.Metrics.ListenUrls = v.Length == 0 ? [] : ParseListenUrls(v));
     }
 
@@ -353,7 +354,7 @@ internal static class AuditFlags
     {
         yield return new(
             Section, "audit-log", "",
-            "File for a line of JSON on each change, login, denied or administrative call to this member; - for standard output. Default: no audit log.",
+            "File that gets a JSON line for each change, login, and denied or administrative request to this member; - for standard output. Default: no audit log.",
             (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
         yield return new(Section, "audit-log-reads", "false", "Include reads and watches in the audit log.", (o, v) => o.Audit.WithReads = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
@@ -369,12 +370,12 @@ internal static class BackupFlags
     public static IEnumerable<Flag> All()
     {
         const string Section = "Backups";
-        yield return new(Section, "backup-schedule", "", "When this member takes backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
-        const string Continuous = "Also save changes every few seconds, to restore a chosen moment. Without a schedule, full backups are daily.";
+        yield return new(Section, "backup-schedule", "", "When this member takes full backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
+        const string Continuous = "Also save changes every few seconds, for point-in-time recovery. Without a schedule, full backups are daily.";
         yield return new(Section, "backup-continuous", "false", Continuous, (o, v) => o.Backups.IsContinuous = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section, "backup-dir", "",
-            "Place of scheduled backups: a directory, best on another disk, or s3://bucket/folder.",
+            "Backup location: a directory, preferably on another disk, or s3://bucket/folder.",
             (o, v) => o.Backups.Directory = v);
         yield return new(Section, "backup-keep", "7", "Number of this member's scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
         yield return new(Section, "backup-key-file", "", "File with the secret that encrypts scheduled backups, at least 32 characters. Default: no encryption.", (o, v) => o.Backups.KeyFile = v.Length == 0 ? null : v);
@@ -442,13 +443,13 @@ internal static class TlsFlags
     private static IEnumerable<Flag> PortFlags(string prefix, string port, Func<NodeOptions, TlsOptions> tls)
     {
         string crl = prefix.Length == 0 ? "client-crl-file" : "peer-crl-file";
-        string certAuthHelp = $"TLS connections to the {port} port need a certificate; without --{prefix}trusted-ca-file, "
-            + "from --tls-secret-file, or else of the system's authorities.";
+        string certAuthHelp = $"TLS connections to the {port} port need a certificate (mTLS). Without --{prefix}trusted-ca-file, "
+            + "the CAs come from --tls-secret-file, or else from the system.";
         yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
         yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
         yield return new(
             Section, prefix + "trusted-ca-file", "",
-            $"TLS connections to the {port} port need a certificate of the authorities in this PEM file.",
+            $"TLS connections to the {port} port need a certificate signed by a CA in this PEM file.",
             (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
         yield return new(Section, prefix + "client-cert-auth", "false", certAuthHelp, (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
         yield return new(Section, prefix + "auto-tls", "false", $"Generate a certificate for the {port} port at each start if none is given.", (o, v) => tls(o).Auto = ParseBoolean(v)) { IsSwitch = true };

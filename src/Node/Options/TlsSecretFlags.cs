@@ -27,8 +27,8 @@ internal static class TlsSecretFlags
             Section,
             "tls-secret-file",
             "",
-            "The secret.pem of 'webetcd tls init'. The node issues and renews its certificates for both ports, and accepts only members "
-                + "with the same file. URLs are then https by default, and a port listens for its advertised URLs.",
+            "The secret.pem from 'webetcd tls init'. The node issues and renews its certificates for both ports, and accepts only members "
+                + "with the same file. URLs are then https by default, and default listen URLs follow the advertised URLs.",
             (o, v) => o.ClientTls.SecretFile = o.PeerTls.SecretFile = v.Length == 0 ? null : v);
         yield return new(
             Section,
@@ -40,7 +40,7 @@ internal static class TlsSecretFlags
             Section,
             "tls-certificate-lifetime",
             "48h",
-            "Validity of issued certificates. The node renews them after half of it.",
+            "Validity of issued certificates. The node renews them halfway through.",
             (o, v) => o.ClientTls.IssuedLifetime = o.PeerTls.IssuedLifetime = ParseLifetime(v)) { IsDuration = true, EmptyIsDefault = true };
     }
 

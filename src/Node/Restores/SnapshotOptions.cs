@@ -20,7 +20,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         restore creates a data directory from a backup that 'etcdctl snapshot save' has written, from WebEtcd or from etcd.
         Restore one member first: that prints the commands for the other members of the new cluster.
         list checks a continuous backup in the folder, and shows the times and revisions that it covers. --at restores one of them.
-        Its exit code is 3 if nothing of it can be restored, 4 if --check fails, and 1 if the folder has no continuous backup or cannot be read.
+        Its exit code is 3 if none of it can be restored, 4 if --check fails, and 1 if the folder has no continuous backup or cannot be read.
         download writes a decrypted and unpacked file, which 'etcdutl snapshot restore' accepts. The flags from --config-file on are for restore.
         """;
 
@@ -37,15 +37,15 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         new("s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, or the region of the AWS profile.", (o, v) => o.S3 = o.S3 with { Region = v }),
         new("chain", "", "Which cluster's continuous backup to use, if list shows several.", (o, v) => o.Chain = v.Trim()),
         new("check", "", "For list: read what --at latest needs (latest) or every file (all), however long it takes, and fail on damage.", (o, v) => o.Check = ParseScope(v)),
-        new("at", "", $"Restore or download a moment of a continuous backup:\n    {RestoreMoment.Forms}.", (o, v) => o.At = ParseMoment(v)),
+        new("at", "", $"Point-in-time recovery. Restore or download a continuous backup as of:\n    {RestoreMoment.Forms}.", (o, v) => o.At = ParseMoment(v)),
         new("config-file", "", "The member's configuration file, from which the next six flags are taken unless they are given.", (o, v) => o.ConfigFile = v.Length > 0 ? v : null),
-        ServerFlag("data-dir", "${name}.webetcd", "The directory to fill: a new or empty one, such as a volume."),
-        ServerFlag("wal-dir", "", "Another, empty directory for the write-ahead log."),
+        ServerFlag("data-dir", "${name}.webetcd", "The directory to restore into: a new or empty one, such as a volume."),
+        ServerFlag("wal-dir", "", "A separate, empty directory for the write-ahead log."),
         ServerFlag("name", "default", "Name of the member."),
         ServerFlag("initial-cluster", "default=http://localhost:2380", "The members of the new cluster."),
         ServerFlag("initial-cluster-token", "etcd-cluster", "Token of the new cluster, from which its ids are derived."),
         ServerFlag("initial-advertise-peer-urls", "http://localhost:2380", "Peer URLs of this member."),
-        new("root-password-file", "", "File with a new password for root. Give all members the same.", (o, v) => o.RootPasswordFile = v.Length > 0 ? v : null),
+        new("root-password-file", "", "File with a new password for root. Use the same one on all members.", (o, v) => o.RootPasswordFile = v.Length > 0 ? v : null),
         new("bump-revision", "1000000000", "Increase the last revision by this number, so that revisions which clients have seen are not used again; 0 to keep it.\n    The default is higher if the backup's folder shows an earlier restore.", (o, v) => o.BumpRevision = FlagText.ParseNumber(v, 0, long.MaxValue / 2)) { Repeats = Repeats.AsInEtcd },
         new(
             "mark-compacted", "true",

@@ -30,7 +30,7 @@ public sealed class CommandNoteTests
     [Theory]
     [InlineData("Run etcdctl alarm disarm.", "--endpoints=https://n1:2379 --user=root")]
     [InlineData("'webetcd doctor --compare' prints the steps.", "--cacert")]
-    [InlineData("webetcd tls rotate trust DIR", "the folder that has secret.pem")]
+    [InlineData("webetcd tls rotate trust DIR", "the directory that contains secret.pem")]
     public void Advice_gets_what_its_commands_lack(string advice, string addition) =>
         Assert.Contains(addition, new ClientCommands(Secure, "ann").NoteForAdvice(advice), StringComparison.Ordinal);
 }

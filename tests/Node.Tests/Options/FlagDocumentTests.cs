@@ -15,8 +15,8 @@ public sealed partial class FlagDocumentTests
     private const string Head = """
         # Flags
 
-        Every flag is also an environment variable (`--data-dir` is `ETCD_DATA_DIR`) and a key of the YAML file of `--config-file`, where the TLS flags may stand in etcd's
-        sections `client-transport-security` and `peer-transport-security`. As in etcd, flags and variables do not count when there is such a file. This page is written from
+        Every flag is also an environment variable (`--data-dir` is `ETCD_DATA_DIR`) and a key of the YAML file of `--config-file`, where the TLS flags may appear in etcd's
+        sections `client-transport-security` and `peer-transport-security`. As in etcd, flags and variables are ignored when there is such a file. This page is generated from
         the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
         """;

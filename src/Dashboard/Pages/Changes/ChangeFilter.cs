@@ -23,7 +23,7 @@ internal sealed record ChangeFilter(
     public static readonly ChangeFilter Key = new("key", "exactly this key", a => a.Key, (a, v) => a with { Key = v });
 
     public static readonly ChangeFilter End =
-        new("end", "keys from key: up to, but without this one", a => a.End, (a, v) => a with { End = v });
+        new("end", "keys from key: up to, but excluding this one", a => a.End, (a, v) => a with { End = v });
 
     public static readonly ChangeFilter User = new("user", "changes by this user", a => a.User, (a, v) => a with { User = v });
 
@@ -47,7 +47,7 @@ internal sealed record ChangeFilter(
         },
         Address,
         new(
-            "via", "changes that came this way",
+            "via", "changes made through this API",
             a => ChangeWords.Of(a.Source ?? default), (a, v) => a with { Source = ChangeWords.WayOf(v) })
         {
             Alias = "way",

@@ -195,7 +195,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
         address is { Key.Length: > 0, End.Length: 0 } ? $"None of your roles lets you read the key {address.Key}."
         : address.Prefix.Length > 0
         ? $"None of your roles lets you read keys that start with {address.Prefix}. Without the prefix, you see all changes that you may read."
-        : "None of your roles lets you read keys. Ask someone with the role root for access.";
+        : "None of your roles lets you read keys. Ask someone with the root role for access.";
 
     private async Task<ValueDiff> CompareAsync(RecordedChange change, long compacted, CallContext call)
     {

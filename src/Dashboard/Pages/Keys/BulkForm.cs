@@ -51,7 +51,7 @@ public sealed record BulkForm(BulkAction Action, KeyScope? Scope)
             byte[] prefix = KeyText.Parse(restore.Prefix);
             BulkForm form = Addressed(BulkAction.Restore);
             return restore.IsUndo
-                ? (form with { Title = restore.Run is null ? "Undo a change" : restore.Finishes ? "Finish a run" : "Undo a run" }, FolderOf(prefix))
+                ? (form with { Title = restore.Run is null ? "Undo a change" : restore.Finishes ? "Finish a bulk operation" : "Undo a bulk operation" }, FolderOf(prefix))
                 : (form, FolderOf(restore.IsAnyPrefix ? prefix : KeyFolder.Of(prefix)));
         }
 

@@ -56,7 +56,7 @@ internal sealed class GatewayRouteTable
         _routes.Add(new RangeRoute(range, kv, ranges, _options, _logger));
         AddUnary<PutRequest, PutResponse>("kv/put", "KV", "Writes one key.", kv.PutAsync);
         AddUnary<DeleteRangeRequest, DeleteRangeResponse>("kv/deleterange", "KV", "Deletes the keys of a range.", kv.DeleteRangeAsync);
-        AddUnary<TxnRequest, TxnResponse>("kv/txn", "KV", "Runs one of two lists of operations, chosen by comparisons, in one step.", kv.TxnAsync);
+        AddUnary<TxnRequest, TxnResponse>("kv/txn", "KV", "Runs one of two lists of operations, chosen by comparisons, atomically.", kv.TxnAsync);
         AddUnary<CompactionRequest, CompactionResponse>("kv/compaction", "KV", "Deletes the history before a revision.", kv.CompactAsync);
     }
 

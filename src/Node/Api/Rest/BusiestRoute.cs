@@ -12,7 +12,7 @@ namespace WebEtcd.Node.Api.Rest;
 /// <summary>The keys, folders and clients that write most, as on the Busiest page.</summary>
 internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser) : IRestRoutes
 {
-    private const string OnlyPrefix = "Counts only keys that begin with this.";
+    private const string OnlyPrefix = "Counts only keys with this prefix.";
 
     public static void Map(RouteGroupBuilder api)
     {

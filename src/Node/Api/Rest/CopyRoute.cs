@@ -25,7 +25,7 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, ICallerS
             .WithDescription("'webetcd doctor' compares these revisions. Works without a quorum.")
             .WithParameters(
                 Flag("backups", "Also read the member's backups. With authentication, only root may do so."),
-                Text("revisions", $"Up to {MaxRevisions} revisions whose times are wanted, separated by commas."))
+                Text("revisions", $"Up to {MaxRevisions} revisions whose timestamps to return, separated by commas."))
             .WithResponse<CopyListBody>("The member's own data set, followed by the backups.");
 
     public static CopyListBody BodyOf(CopyListing listing) => new(

@@ -32,7 +32,7 @@ internal sealed class ElectionRoute(
         api.MapGet("/elections", (ElectionRoute route, RestCall call) => route.HandleAsync(call))
             .WithHead()
             .WithName("listElections")
-            .WithSummary("Lists the elections of leaders, newest first.")
+            .WithSummary("Lists the leader elections, newest first.")
             .WithDescription("With 'follow', streams them as server-sent events. Works without a quorum.")
             .WithParameters(
                 Number("after", "Only elections of later terms. By default a list has all, and a stream only new ones."),

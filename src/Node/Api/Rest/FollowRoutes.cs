@@ -23,7 +23,7 @@ internal sealed class FollowRoutes(IFollowService? follow = null) : IRestRoutes
         api.MapGet("/follow", (FollowRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithHead()
             .WithName("getFollowStatus")
-            .WithSummary("Shows how this cluster follows another one.")
+            .WithSummary("Shows the replication status of this standby cluster.")
             .WithDescription("The status has the phase, the lag, and the last comparison of both clusters.")
             .WithResponse<FollowStatusBody>("The status; 404 if the node was started without --follow.");
 
@@ -34,16 +34,16 @@ internal sealed class FollowRoutes(IFollowService? follow = null) : IRestRoutes
 
         api.MapPost("/follow/take-over", (FollowRoutes routes, RestCall call) => routes.TakeOverAsync(call))
             .WithName("takeOver")
-            .WithSummary("Takes over from the followed cluster. webetcd take-over calls this.")
+            .WithSummary("Takes over from the source cluster. webetcd take-over calls this.")
             .WithParameters(
                 Flag("dryRun", "Changes nothing, and lists the steps and what is missing.", example: true),
-                Flag("fence", "Lets the followed cluster refuse writes first."),
-                Flag("withoutSource", "Takes over although the followed cluster does not answer. Its last writes may be missing."))
+                Flag("fence", "Blocks writes at the source first."),
+                Flag("withoutSource", "Takes over even if the source does not answer. Its last writes may be missing."))
             .WithResponse("A line of JSON for each step that begins or ends.", [RestContent.Of<TakeOverStepBody>(LinesOfJson)]);
 
         api.MapPost("/follow/return", (FollowRoutes routes, RestCall call) => routes.ReturnAsync(call))
             .WithName("returnToSource")
-            .WithSummary("Follows the other cluster again, and lets it accept writes.")
+            .WithSummary("Makes this cluster a standby again, and unblocks writes at the source.")
             .WithDescription("Refused once this cluster has accepted writes.")
             .WithResponse<FollowStatusBody>("The status.");
 

@@ -16,10 +16,10 @@ internal sealed class KeyRoutes(
     NameHints hints,
     RestApiOptions options) : IRestRoutes
 {
-    private const string NotModified = "The key still has a tag of If-None-Match.";
+    private const string NotModified = "The key's ETag matches If-None-Match.";
 
     private static readonly RestParameter IfMatch =
-        Header("If-Match", "Changes the key only if it still has this tag, for example \"17\"; otherwise responds with 412.");
+        Header("If-Match", "Compare-and-swap: the ETag that the key must still have, such as \"17\"; otherwise responds with 412.");
 
     private readonly KeyWriter _writer = new(keys, leases, options.MaxRequestBytes);
     private readonly ValueReader _reader = new(keys, revisions);
@@ -35,10 +35,10 @@ internal sealed class KeyRoutes(
         api.MapGet("/keys/{key}", (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithName("getValue")
             .WithSummary("Reads the value of a key.")
-            .WithDescription("With the parameter 'prefix', this path lists keys as GET /api/v1/keys does.")
-            .WithParameters(PathKey(), RevisionOrTime, Header("If-None-Match", "A tag. Responds with 304 if the key still has this tag."))
+            .WithDescription("With the 'prefix' parameter, this path lists keys as GET /api/v1/keys does.")
+            .WithParameters(PathKey(), RevisionOrTime, Header("If-None-Match", "Responds with 304 if the key still has this ETag."))
             .WithMetadata(RouteTrait.ChecksOwnParameters)
-            .WithResponse("The value, byte for byte. Its type is detected from it.", [RestContent.Text()])
+            .WithResponse("The value, byte for byte. The content type is detected automatically.", [RestContent.Text()])
             .WithResponse(NotModified, [], StatusCodes.Status304NotModified);
 
         api.MapMethods("/keys/{key}", [HttpMethods.Head], (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
@@ -55,7 +55,7 @@ internal sealed class KeyRoutes(
         api.MapGet("/keys", (KeyRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithHead()
             .WithName("listKeys")
-            .WithSummary("Lists all keys, or those that begin with a text, a page at a time.")
+            .WithSummary("Lists all keys, or those with a prefix, a page at a time.")
             .WithParameters(
                 QueryKey("With 'prefix', lists the keys that begin with it. Otherwise the response is the value of this key."),
                 Prefix,
@@ -88,7 +88,7 @@ internal sealed class KeyRoutes(
                 Header("If-None-Match", "With *, writes only if the key does not exist; otherwise responds with 412."),
                 Note)
             .WithBody(RestContent.Text("""{"colour":"blue"}"""))
-            .WithResponse<WrittenKeyBody>("The key was written, and the header ETag has its new tag.")
+            .WithResponse<WrittenKeyBody>("The key was written, and the ETag header has its new tag.")
             .WithResponse<WrittenKeyBody>("With If-None-Match: *, the key was created.", StatusCodes.Status201Created);
 
     private static RouteHandlerBuilder MapDelete(RouteGroupBuilder api, string path, string name, RestParameter key) =>

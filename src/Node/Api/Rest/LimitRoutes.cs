@@ -24,12 +24,12 @@ internal sealed class LimitRoutes(ILimitService limits) : IRestRoutes
         api.MapGet("/limits", (LimitRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithHead()
             .WithName("listLimits")
-            .WithSummary("Lists the limits of folders, and how much of them is used.")
+            .WithSummary("Lists the folder limits and their usage.")
             .WithResponse<LimitListBody>("The limits of the folders that the caller may read.");
 
         api.MapPut("/limits/{key}", (LimitRoutes routes, RestCall call) => routes.SetAsync(call))
             .WithName("setLimit")
-            .WithSummary("Limits the live bytes of a folder, its writes a second, or both.")
+            .WithSummary("Limits a folder's live bytes, its writes per second, or both.")
             .WithDescription("The mode is enforce (the default) or report.")
             .WithParameters(folder)
             .WithBody(RestContent.Of<NewLimitBody>(example: LimitReader.Example))
@@ -38,13 +38,13 @@ internal sealed class LimitRoutes(ILimitService limits) : IRestRoutes
         api.MapGet("/limits/{key}", (LimitRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithHead()
             .WithName("getLimit")
-            .WithSummary("Reads the limit of a folder.")
+            .WithSummary("Reads a folder limit.")
             .WithParameters(folder)
             .WithResponse<LimitBody>("The limit, and how much of it is used.");
 
         api.MapDelete("/limits/{key}", (LimitRoutes routes, RestCall call) => routes.RemoveAsync(call))
             .WithName("removeLimit")
-            .WithSummary("Removes the limit of a folder.")
+            .WithSummary("Removes a folder limit.")
             .WithParameters(folder)
             .WithResponse<RemovedLimitBody>("The folder whose limit was removed.");
 

@@ -23,7 +23,7 @@ internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
             .WithResponse<BackupListBody>("The backups, newest first.");
 
         MapRestore(api, "/restore/{key}", "restoreFolder", PathKey("config/"))
-            .WithSummary("Brings a folder back to its state in a backup.");
+            .WithSummary("Restores a folder from a backup.");
         MapRestore(api, "/restore", "restore", QueryKey("The folder. Without it, 'prefix' restores all keys.", "config/"))
             .WithSummary("Restores a folder that is named in the query, or with 'prefix' all keys.");
     }
@@ -31,17 +31,17 @@ internal sealed class RestoreRoutes(IBackupReadService backups, RunService runs)
     private static RouteHandlerBuilder MapRestore(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
         api.MapPost(path, (RestoreRoutes routes, RestCall call) => routes.RestoreAsync(call))
             .WithName(name)
-            .WithDescription("The backup is a listed one, or the body. Keys that it lacks are deleted. Only for root.")
+            .WithDescription("Name a listed backup, or send one as the body. Keys that it lacks are deleted. Only for root.")
             .WithParameters(
                 folder,
                 Text("backup", "The name of a listed backup. Without it, the body is read."),
                 RunRoutes.DryRun,
-                Flag("prefix", "Takes every key that starts with the text, not only the folder."),
-                Header(SecretHeader, "The secret of an encrypted backup, if it is not that of --backup-key-file."),
+                Flag("prefix", "Restores every key with this prefix, not only the folder."),
+                Header(SecretHeader, "The secret of an encrypted backup, if it differs from --backup-key-file."),
                 Note)
             .WithMetadata(RouteTrait.EndsWhenServerStops)
             .WithBody(RestContent.File("application/octet-stream"), isRequired: false)
-            .WithResponse<RestoreResultBody>("The keys that differ, each with what is done to it." + RunRoutes.Written);
+            .WithResponse<RestoreResultBody>("The keys that differ, each with its action." + RunRoutes.Written);
 
     private async Task ListAsync(RestCall call)
     {

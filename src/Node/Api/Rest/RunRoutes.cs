@@ -29,7 +29,7 @@ internal sealed class RunRoutes(
 
     public static readonly RestParameter DryRun = Flag("dryRun", "Writes nothing, and lists what would change.", example: true);
 
-    private static readonly RestParameter Id = PathId("The ID of the run, from the list or from the header Etcd-Run.");
+    private static readonly RestParameter Id = PathId("The bulk operation's ID, from the list or the Etcd-Run header.");
 
     public static void Map(RouteGroupBuilder api)
     {
@@ -37,20 +37,20 @@ internal sealed class RunRoutes(
 
         api.MapGet("/runs", (RunRoutes routes, RestCall call) => routes.ListAsync(call))
             .WithName("listRuns")
-            .WithSummary("Lists the runs that have begun and not ended.")
-            .WithDescription("These are the caller's own runs; for root, those of all users.")
-            .WithResponse<RunListBody>("The runs, each running or unfinished.");
+            .WithSummary("Lists the bulk operations (runs) that have not completed.")
+            .WithDescription("These are the caller's own operations; for root, those of all users.")
+            .WithResponse<RunListBody>("The bulk operations, each running or unfinished.");
 
         api.MapDelete("/runs/{id}", (RunRoutes routes, RestCall call) => routes.DismissAsync(call))
             .WithName("dismissRun")
-            .WithSummary("Takes an unfinished run off the list. Its keys stay as they are.")
+            .WithSummary("Dismisses an unfinished bulk operation. Its keys stay as they are.")
             .WithParameters(Id)
-            .WithResponse<RunListBody>("The other runs.");
+            .WithResponse<RunListBody>("The remaining bulk operations.");
 
-        MapAction(api, "/runs/{id}/finish").WithName("finishRun").WithSummary("Writes the rest of an unfinished run.");
+        MapAction(api, "/runs/{id}/finish").WithName("finishRun").WithSummary("Completes an unfinished bulk operation.");
         MapAction(api, "/runs/{id}/undo")
             .WithName("undoRun")
-            .WithSummary("Takes back a run, finished or not. Keys that were changed since stay.");
+            .WithSummary("Undoes a bulk operation, finished or not, except for keys changed since.");
 
         // The handlers also take the end of the path in the parameter 'key', and refuse other paths once the caller is signed in.
         api.MapGet("/runs/{**other}", (RunRoutes routes, RestCall call) => routes.ListAsync(call)).ExcludeFromDescription();
@@ -90,7 +90,7 @@ internal sealed class RunRoutes(
     private static RouteHandlerBuilder MapAction(RouteGroupBuilder api, string path) =>
         api.MapPost(path, (RunRoutes routes, RestCall call) => routes.ActAsync(call))
             .WithParameters(Id, DryRun, Note)
-            .WithResponse<RunResultBody>("The keys, each with what is done to it." + ReadAndWritten);
+            .WithResponse<RunResultBody>("The keys, each with its action." + ReadAndWritten);
 
     private async Task ListAsync(RestCall call)
     {

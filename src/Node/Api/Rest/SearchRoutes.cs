@@ -34,13 +34,13 @@ internal sealed class SearchRoutes(
     {
         api.WithMetadata(RouteTrait.EndsWhenServerStops);
         MapSearch(api, "/search/{key}", "searchFolder", PathFolder())
-            .WithSummary("Finds a text in the names and values of a folder.");
+            .WithSummary("Finds text in the names and values of a folder.");
         MapSearch(api, "/search", "searchKeys", QueryFolder)
-            .WithSummary("Finds a text in all keys, or in a folder that is named in the query.");
+            .WithSummary("Finds text in all keys, or in a folder that is named in the query.");
         MapReplace(api, "/replace/{key}", "replaceInFolder", PathFolder())
-            .WithSummary("Replaces a text in the values of a folder.");
+            .WithSummary("Replaces text in the values of a folder.");
         MapReplace(api, "/replace", "replaceInKeys", QueryFolder)
-            .WithSummary("Replaces a text in all values, or in a folder that is named in the query.");
+            .WithSummary("Replaces text in all values, or in a folder that is named in the query.");
     }
 
     private static RouteHandlerBuilder MapSearch(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
@@ -55,7 +55,7 @@ internal sealed class SearchRoutes(
                 Flag("wholeWord", "Finds only whole words. An address is one word, so 10.0.0.1 is not found in 10.0.0.12."),
                 Flag("fragments", "Finds the names that contain all words of the text, in any order."),
                 Text("in", "names or values. By default, both."),
-                Number("limit", "The most results: 1,000 by default, and at most 5,000."),
+                Number("limit", "Maximum number of results: 1,000 by default, and at most 5,000."),
                 RevisionOrTime,
                 Flag("secrets", "Shows secrets in the excerpts."))
             .WithResponse<SearchResultBody>("The keys whose names match, then those whose values match.");

@@ -15,7 +15,7 @@ internal sealed class SlowRequestsRoute(ISlowRequestReader slowRequests, ICluste
             .WithHead()
             .WithName("listSlowRequests")
             .WithSummary("Lists the slowest requests, and where their time went.")
-            .WithDescription("The list has those of each minute of the last hour.")
+            .WithDescription("The list has the slowest requests of each minute in the last hour.")
             .WithResponse<SlowRequestListBody>("The requests of all members, newest first.");
 
     private async Task HandleAsync(RestCall call)

@@ -30,7 +30,7 @@ internal sealed class SupportRoute(
         api.MapGet("/support", (SupportRoute route, RestCall call) => route.HandleAsync(call))
             .WithHead()
             .WithName("getSupportFile")
-            .WithSummary("Returns a zip file for remote support.")
+            .WithSummary("Returns a support bundle as a zip file.")
             .WithDescription("It has findings, cluster, settings, log and metrics, but no keys, values or secrets.")
             .WithResponse("The file.", [RestContent.File("application/zip")]);
 

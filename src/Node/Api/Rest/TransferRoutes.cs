@@ -56,12 +56,12 @@ internal sealed class TransferRoutes(
             .WithParameters(
                 folder,
                 Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
-                Flag("overwrite", "Replaces keys that have another value. By default they are kept."),
+                Flag("overwrite", "Replaces keys that have a different value. By default they are kept."),
                 Flag("secrets", "Shows secrets in the differences."),
-                Text("format", "json, yaml, env, properties or zip. Without it, the content must leave no doubt about the format."),
+                Text("format", "json, yaml, env, properties or zip. Without it, the format must be clear from the content."),
                 Text(
                     "from",
-                    "The folder that the names in the file begin with, which the folder of the import replaces. Empty replaces nothing."),
+                    "The leading folder of the names in the file, to be replaced by the target folder. If empty, nothing is replaced."),
                 Note)
             .WithMetadata(RouteTrait.EndsWhenServerStops)
             .WithBody(RestContent.Text("colour: green"))

@@ -25,7 +25,7 @@ internal sealed class TxnRoute(IKeyValueService keys, RestApiOptions options) : 
     public static void Map(RouteGroupBuilder api) =>
         api.MapPost("/txn", (TxnRoute route, RestCall call) => route.HandleAsync(call))
             .WithName("runTransaction")
-            .WithSummary("Runs 'then' if all conditions hold, otherwise 'else', in one step.")
+            .WithSummary("Runs 'then' if all conditions hold, otherwise 'else', atomically.")
             .WithParameters(RestParameter.Note)
             .WithMetadata(RouteTrait.RefusesKeyParameter)
             .WithBody(RestContent.WithOptionalMembers(static () => TxnJson.Default.TxnDocument, Example))

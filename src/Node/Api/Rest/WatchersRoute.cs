@@ -26,13 +26,13 @@ internal sealed class WatchersRoute(IClientInspector inspector) : IRestRoutes
     private static RouteHandlerBuilder MapList(RouteGroupBuilder api, string path, string name, RestParameter key) =>
         api.MapGet(path, (WatchersRoute route, RestCall call) => route.HandleAsync(call))
             .WithName(name)
-            .WithDescription("It asks all members. With 'revision', it waits until that was sent to the watchers. Sent is not applied.")
+            .WithDescription("Queries all members. With 'revision', waits until it is sent to the watchers, which may not have applied it yet.")
             .WithParameters(
                 key,
                 Flag("prefix", "Selects the watchers of all keys that begin with the key."),
                 Number("revision", "Waits until all events up to this revision were handed to the watchers' connections."),
                 Number("from", "The first revision of a change that has several; by default 'revision'."),
-                Number("min", "The least number of watchers that must get the change; default 1."),
+                Number("min", "Minimum number of watchers that must get the change; default 1."),
                 Number("timeout", $"Seconds to wait, 0 to {MaxTimeoutSeconds}; default {DefaultTimeoutSeconds}."))
             .WithResponse<KeyWatchersBody>("The watchers. Only root gets programs, addresses and users.")
             .WithResponse(

@@ -89,9 +89,9 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
 
     [Theory]
     [InlineData("", "1M", "", "Enter a folder.")]
-    [InlineData("/a/", "", "", "Enter a size, a number of writes a second, or both.")]
+    [InlineData("/a/", "", "", "Enter a size, a number of writes per second, or both.")]
     [InlineData("/a/", "much", "", "Enter the size as")]
-    [InlineData("/a/", "", "0.5", "Enter the writes a second as a whole number")]
+    [InlineData("/a/", "", "0.5", "Enter the writes per second as a whole number")]
     [InlineData("/config", "1M", "", "This folder has a limit already.")]
     [InlineData("/a/", "1M", "", "Upgrade n3 first.")]
     public void A_limit_that_cannot_be_set_says_why(string folder, string bytes, string rate, string problem)

@@ -36,7 +36,7 @@ public sealed class FollowTests : IAsyncDisposable
     public void Every_page_says_that_this_is_a_copy_until_it_has_taken_over()
     {
         OpenPage();
-        Assert.Contains("copy of the cluster at http://etcd-1:2379", _context.Open<CopyNote>("/ui/keys").Markup, StringComparison.Ordinal);
+        Assert.Contains("standby of the cluster at http://etcd-1:2379", _context.Open<CopyNote>("/ui/keys").Markup, StringComparison.Ordinal);
         _follow.Current = _follow.Current with { Phase = FollowPhase.Independent };
         Assert.Empty(_context.Open<CopyNote>("/ui/keys").FindAll(".safety"));
     }

@@ -85,7 +85,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
     public void An_invalid_time_has_an_error_message()
     {
         IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?until=soon");
-        Assert.Contains("“soon” is no time", page.Find(".notice").TextContent, StringComparison.Ordinal);
+        Assert.Contains("“soon” is not a valid time", page.Find(".notice").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

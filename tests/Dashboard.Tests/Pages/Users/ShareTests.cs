@@ -60,7 +60,7 @@ public sealed class ShareTests : IAsyncDisposable
         _context.Access.AddUser("dora", true, "other");
         IRenderedComponent<ShareDialog> dialog = Open("/app/");
         Assert.Equal(["ann can read", "carl can read some keys, by the role ops", "root can do everything"], dialog.FindAll(".grants__item > span").Select(Text));
-        dialog.Find("button[aria-label='Take back /app/ from ann']").Click();
+        dialog.Find("button[aria-label='Revoke access to /app/ from ann']").Click();
         dialog.WaitForAssertion(() => Assert.Equal(["other"], _context.Access.Users["ann"].Roles), DashboardContext.Patience);
         Assert.DoesNotContain("read:/app/", _context.Access.Roles.Keys);
         Assert.DoesNotContain(dialog.FindAll(".grants__item"), item => Text(item).StartsWith("ann", StringComparison.Ordinal));
@@ -116,7 +116,7 @@ public sealed class ShareTests : IAsyncDisposable
         _context.Access.Caller = "ann";
         IRenderedComponent<ShareDialog> dialog = Open("/app/");
         Assert.Empty(dialog.FindAll("form"));
-        Assert.Contains("Only users with the role root can share folders.", dialog.Markup, StringComparison.Ordinal);
+        Assert.Contains("Only users with the root role can share folders.", dialog.Markup, StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

@@ -94,7 +94,7 @@ public sealed class CopyJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator("main .notice")).ToContainTextAsync("Stopped: 64 keys copied, 32 not.");
         Assert.Equal(64, node.Store.All().Count(kv => kv.Key.ToStringUtf8().StartsWith("/new/", StringComparison.Ordinal)));
         await page.GetByRole(AriaRole.Button, new() { Name = "Repeat dry run" }).ClickAsync();
-        await Expect(page.Locator(".bulk__run")).ToContainTextAsync("An unfinished run has written 64 of 96 keys.");
+        await Expect(page.Locator(".bulk__run")).ToContainTextAsync("An unfinished bulk operation has written 64 of 96 keys.");
         await Expect(page.Locator(".bulk__fates button")).ToHaveTextAsync(["32 new", "64 unchanged"]);
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy 32 keys" }).ClickAsync();
         await Expect(page.Locator("main .notice")).ToContainTextAsync("32 keys copied");

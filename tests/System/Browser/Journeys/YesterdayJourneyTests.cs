@@ -25,7 +25,7 @@ public sealed class YesterdayJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Api.Address);
         IPage page = await FindFolderAsync(window);
         await Expect(page.Locator(".emptied")).ToContainTextAsync("1 d ago");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Bring the keys back" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Restore the keys" }).ClickAsync();
         await RestoreAsync(page, node.Api.Address, maxClicks: 4);
     }
 

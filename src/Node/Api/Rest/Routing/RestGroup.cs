@@ -18,15 +18,15 @@ internal sealed record RestGroup(string Name, string Description)
 
     public static RestGroup Backups { get; } = new("Backups", "Restore a folder while the cluster runs. Only for root.");
 
-    public static RestGroup Runs { get; } = new("Runs", "Finish or undo an action on many keys, such as an import.");
+    public static RestGroup Runs { get; } = new("Runs", "Finish or undo a bulk operation (a run), such as an import.");
 
-    public static RestGroup Limits { get; } = new("Limits", "Limit the size of a folder, and its writes a second.");
+    public static RestGroup Limits { get; } = new("Limits", "Limit a folder's size and write rate.");
 
-    public static RestGroup Cluster { get; } = new("Cluster", "Members, elections and revisions. These calls work without a quorum.");
+    public static RestGroup Cluster { get; } = new("Cluster", "Members, elections and revisions. These requests work without a quorum.");
 
     public static RestGroup Monitoring { get; } = new("Monitoring", "Problems, load and slow requests.");
 
-    public static RestGroup Following { get; } = new("Following", "Follow another cluster, and take over from it.");
+    public static RestGroup Following { get; } = new("Following", "Monitor a standby cluster, and take over from its source.");
 
     public static RestGroup Access { get; } = new("Access", "Named tokens, and the caller's own password.");
 }

@@ -11,7 +11,7 @@ internal sealed record RestParameter(string Name, ParameterLocation Place, JsonS
     public const string StreamTimeout = "Ends the stream after this many seconds. This page shows a stream only when it has ended.";
 
     private const string KeyInPath = "The key. Slashes need no encoding, but #, ? and % do; any byte may be written as %XX. "
-        + "A leading slash makes another key: give such a key in the query parameter 'key'.";
+        + "A leading slash makes a different key: pass such a key in the 'key' query parameter.";
 
     public static RestParameter Prefix { get; } = Flag("prefix", "Selects all keys that begin with the key.");
 
@@ -34,7 +34,7 @@ internal sealed record RestParameter(string Name, ParameterLocation Place, JsonS
         new(RestCall.KeyParameter, ParameterLocation.Path, JsonSchemaType.String, description, example);
 
     public static RestParameter PathFolder(string example = "config/") =>
-        PathKey(example, "The folder. A missing slash at its end is added.");
+        PathKey(example, "The folder. A missing trailing slash is added.");
 
     public static RestParameter PathId(string description) => new("id", ParameterLocation.Path, JsonSchemaType.String, description);
 

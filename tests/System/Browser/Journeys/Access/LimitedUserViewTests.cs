@@ -56,11 +56,11 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
         await Expect(page.Locator("main .notice")).ToContainTextAsync("Only root can do maintenance.");
         await Expect(page.Locator(".row--storage")).ToHaveCountAsync(1);
         await Expect(page.Locator("main button:not([disabled], #wal button)")).ToHaveCountAsync(0);
-        await Expect(page.Locator("#backup")).ToContainTextAsync("only users with the role root can download it");
+        await Expect(page.Locator("#backup")).ToContainTextAsync("only users with the root role can download it");
         await Expect(page.Locator("#backup a")).ToHaveCountAsync(0);
         IAPIResponse backup = await page.Context.APIRequest.GetAsync("/ui/backup");
         Assert.Equal(403, backup.Status);
-        Assert.Contains("only users with the role root can download it", await backup.TextAsync(), StringComparison.Ordinal);
+        Assert.Contains("only users with the root role can download it", await backup.TextAsync(), StringComparison.Ordinal);
         foreach (string address in new[] { "/ui/raft", "/ui/watchers" })
         {
             await user.Window.GoAsync(address);
