@@ -1,22 +1,16 @@
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Values;
+using static WebEtcd.Dashboard.Pages.Metrics.MetricGroup;
 
 namespace WebEtcd.Dashboard.Pages.Metrics;
 
 /// <summary>A metric of the Metrics page.</summary>
 /// <param name="Id">The element ID of its chart.</param>
-/// <param name="Group">Heading under which the chart is shown.</param>
 /// <param name="OverTime">How the samples of an interval are combined.</param>
 /// <param name="OverMembers">How the values of all members are combined.</param>
 /// <param name="Value">Reads the metric from a sample; NaN if the sample has no value.</param>
-public sealed record Metric(string Id, string Group, string Title, MetricUnit Unit, MetricFold OverTime, MetricFold OverMembers, Func<MemberSample, double> Value)
+public sealed record Metric(string Id, MetricGroup Group, string Title, MetricUnit Unit, MetricFold OverTime, MetricFold OverMembers, Func<MemberSample, double> Value)
 {
-    private const string Requests = "Requests and clients";
-    private const string Latency = "Request latency";
-    private const string Wal = "WAL and snapshots";
-    private const string Consensus = "Consensus";
-    private const string Store = "Database and process";
-
     public static readonly IReadOnlyList<Metric> All =
     [
         CreateRate("puts", "Writes", sample => sample.PutsPerSecond + sample.TxnsPerSecond),
@@ -62,7 +56,7 @@ public sealed record Metric(string Id, string Group, string Title, MetricUnit Un
         new(id, Requests, title, MetricUnit.PerSecond, MetricFold.Average, MetricFold.Sum, value);
 
     // Without requests there is no latency, so the chart has a gap there.
-    private static Metric CreateLatency(string group, string id, string title, MetricQuantile? quantile, Func<MemberSample, double> value) =>
+    private static Metric CreateLatency(MetricGroup group, string id, string title, MetricQuantile? quantile, Func<MemberSample, double> value) =>
         new(
             id, group, title, MetricUnit.Milliseconds, MetricFold.Worst, MetricFold.Worst,
             sample => value(sample) is var latency and > 0 ? latency : double.NaN)
@@ -70,7 +64,7 @@ public sealed record Metric(string Id, string Group, string Title, MetricUnit Un
             Quantile = quantile,
         };
 
-    private static Metric CreateLevel(string group, string id, string title, MetricUnit unit, MetricFold overMembers, Func<MemberSample, double> value) =>
+    private static Metric CreateLevel(MetricGroup group, string id, string title, MetricUnit unit, MetricFold overMembers, Func<MemberSample, double> value) =>
         new(id, group, title, unit, MetricFold.Last, overMembers, value);
 }
 

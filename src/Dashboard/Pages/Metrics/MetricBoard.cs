@@ -117,8 +117,7 @@ internal sealed class MetricBoardCache
 
     public MetricBoard GetOrCreate(MetricsAddress address, DateTimeOffset end, Func<MetricBoard> create)
     {
-        // The table shows the same numbers.
-        (MetricsAddress Address, DateTimeOffset End) key = (address with { IsTable = false }, end);
+        (MetricsAddress Address, DateTimeOffset End) key = (address.WithoutView(), end);
         Lazy<MetricBoard>? board;
         lock (_lock)
         {

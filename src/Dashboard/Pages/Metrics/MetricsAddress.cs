@@ -15,7 +15,14 @@ public sealed record MetricsAddress(MetricSpan Span, ulong Member, bool IsTogeth
     /// <summary>The end of the range as typed; empty for now.</summary>
     public string Until { get; init; } = "";
 
+    public MetricGroup Group { get; init; } = MetricGroup.Default;
+
     public TimeRange Range => new(Span.Minutes, Until);
+
+    /// <summary>Only what chooses the numbers. Every group and form is shown from the same board.</summary>
+    public MetricsAddress WithoutView() => this with { Group = MetricGroup.Default, IsTable = false };
+
+    public static MetricsAddress Of(MetricGroup group) => new(MetricSpan.Usual, 0, IsTogether: false, IsTable: false) { Group = group };
 
     public static MetricsAddress Parse(string? span, string? member, string? view, string? until = null) => new(
         MetricSpan.Parse(span),
@@ -23,19 +30,20 @@ public sealed record MetricsAddress(MetricSpan Span, ulong Member, bool IsTogeth
         member == Together,
         view == "table") { Until = until?.Trim() ?? "" };
 
-    public string Link => LinkOf(PageLinks.Metrics, IsTable);
+    public string Link => LinkOf(PageLinks.Metrics);
 
-    /// <summary>The download address of the same numbers.</summary>
-    public string FileLink => LinkOf(PageLinks.MetricsFile, false);
+    /// <summary>The download address of the numbers of all groups.</summary>
+    public string FileLink => WithoutView().LinkOf(PageLinks.MetricsFile);
 
     public MetricsAddress With(TimeRange range) => this with { Span = MetricSpan.Parse(range.Span), Until = range.Until };
 
-    private string LinkOf(string page, bool isTable) => PageLinks.With(
+    private string LinkOf(string page) => PageLinks.With(
         page,
+        ("group", Group == MetricGroup.Default ? null : Group.Name),
         ("span", Span.Minutes == MetricSpan.Usual.Minutes ? null : Span.Text),
         ("until", Until),
         ("member", IsTogether ? Together : Member == 0 ? null : Units.MemberId(Member)),
-        ("view", isTable ? "table" : null));
+        ("view", IsTable ? "table" : null));
 }
 
 /// <summary>Length and resolution of the charts. Users can choose any length by selecting a part of a chart.</summary>

@@ -19,7 +19,7 @@ public sealed class MetricsTests : IAsyncDisposable
     public void Every_metric_is_drawn_for_each_member_and_can_be_read()
     {
         Sample();
-        IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics");
+        IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?group=all");
         Assert.Equal(Metric.All.Count(metric => metric.HasChart), page.FindAll(".chart").Count);
         Assert.Equal(["infra0 46/s", "infra1 46/s", "infra2 46/s"], page.Find(".chart").QuerySelectorAll("li").Select(item => item.TextContent.Trim()));
         Assert.Contains("infra1 now 46/s, at most 46/s", page.Find(".chart svg[role=img]").GetAttribute("aria-label"), StringComparison.Ordinal);
@@ -28,6 +28,30 @@ public sealed class MetricsTests : IAsyncDisposable
         Assert.Equal("–" + new string('|', 59) + "46/s", page.Find(".chart").GetAttribute("data-chart")!.Split('\n')[2]);
         using var board = JsonDocument.Parse(page.Find("[data-board]").GetAttribute("data-board")!);
         Assert.Equal((5, 60), (board.RootElement.GetProperty("step").GetInt32(), board.RootElement.GetProperty("points").GetInt32()));
+    }
+
+    [Theory]
+    [InlineData("", "Requests and clients", 6)]
+    [InlineData("unknown", "Requests and clients", 6)]
+    [InlineData("latency", "Request latency", 6)]
+    [InlineData("wal", "WAL and snapshots", 6)]
+    [InlineData("consensus", "Consensus", 3)]
+    [InlineData("database", "Database and process", 6)]
+    public void The_address_chooses_one_group(string name, string title, int charts)
+    {
+        IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?group=" + name);
+        Assert.Equal([title, title], page.FindAll(".metric-tabs [aria-current], .metric-group h2").Select(item => item.TextContent));
+        Assert.Equal(charts, page.FindAll(".chart").Count);
+    }
+
+    [Fact]
+    public void The_group_and_the_other_choices_keep_each_other()
+    {
+        IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?group=wal&span=1m");
+        string?[] links = [.. page.FindAll("a").Select(link => link.GetAttribute("href"))];
+        Assert.Contains("ui/metrics?group=all&span=1m", links);
+        Assert.Contains("ui/metrics?group=wal&span=1m&view=table", links);
+        Assert.Contains("ui/metrics.csv?span=1m", links);
     }
 
     [Fact]
@@ -47,7 +71,7 @@ public sealed class MetricsTests : IAsyncDisposable
     public void The_tables_hold_what_the_drawings_show()
     {
         Sample();
-        IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?view=table&span=15m");
+        IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?group=all&view=table&span=15m");
         Assert.Equal(Metric.All.Count(metric => metric.HasChart), page.FindAll("table").Count);
         Assert.Equal(15, page.Find("tbody").QuerySelectorAll("tr").Length);
         Assert.Equal(["46/s", "46/s", "46/s"], page.Find("tbody tr").QuerySelectorAll("td").Select(cell => cell.TextContent));
