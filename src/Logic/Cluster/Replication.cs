@@ -14,4 +14,10 @@ public static class Replication
         leader?.MemberId == member.MemberId ? 0
         : ProgressOf(leader, member) is { } progress ? leader!.Raft.LastIndex - Math.Min(progress.Match, leader.Raft.LastIndex)
         : null;
+
+    /// <summary>Entries of the leader that a member has neither acknowledged nor reported in its own view; null when unknown.</summary>
+    public static ulong? EntriesMissing(MemberView? leader, MemberView member) =>
+        leader is not null && EntriesBehind(leader, member) is { } unacknowledged
+            ? Math.Min(unacknowledged, leader.Raft.LastIndex - Math.Min(leader.Raft.LastIndex, member.Raft.LastIndex))
+            : null;
 }

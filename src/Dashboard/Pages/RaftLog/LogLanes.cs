@@ -15,8 +15,9 @@ public sealed record LogLanes(IReadOnlyList<LogLane> Lanes, ulong Low, ulong Hig
 
     public static LogLanes Of(ClusterView view)
     {
+        view = LogAlignment.Of(view);
         MemberView? leader = ClusterSummary.Of(view).Leader;
-        LogLane[] lanes = [.. view.Members.Select(member => new LogLane(member, Replication.ProgressOf(leader, member), Replication.EntriesBehind(leader, member)))];
+        LogLane[] lanes = [.. view.Members.Select(member => LogLane.Of(leader, member))];
         MemberView[] connected = [.. view.Members.Where(member => !member.NeverSeen)];
         if (connected.Length == 0)
         {
@@ -37,8 +38,15 @@ public sealed record LogLanes(IReadOnlyList<LogLane> Lanes, ulong Low, ulong Hig
 /// <summary>The position of one member in the log.</summary>
 /// <param name="Progress">The leader's view of the member; null for the leader itself, and without a leader.</param>
 /// <param name="Behind">Entries of the leader that the member has not acknowledged; null when unknown.</param>
-public sealed record LogLane(MemberView Member, ProgressView? Progress, ulong? Behind)
+/// <param name="Missing">Those of them that are not in its log.</param>
+public sealed record LogLane(MemberView Member, ProgressView? Progress, ulong? Behind, ulong? Missing)
 {
+    public static LogLane Of(MemberView? leader, MemberView member) => new(
+        member,
+        Replication.ProgressOf(leader, member),
+        Replication.EntriesBehind(leader, member),
+        Replication.EntriesMissing(leader, member));
+
     public bool IsLeader => Member.Raft.Role == "leader";
 
     /// <summary>Describes the bar of the member.</summary>
@@ -60,7 +68,8 @@ public sealed record LogLane(MemberView Member, ProgressView? Progress, ulong? B
                 (true, _) => "leader",
                 (_, null) => "no leader known",
                 (_, 0) => "caught up",
-                (_, { } behind) => $"{Units.Plural((long)behind, "entry", "entries")} behind the leader",
+                _ when Missing is > 0 and { } missing => $"{Units.Plural((long)missing, "entry", "entries")} behind the leader",
+                (_, { } behind) => $"{Units.Plural((long)behind, "entry", "entries")} not confirmed yet",
             };
             return $"{progressText}, {position}{(Member.Reachable ? "" : ", when last seen")}";
         }

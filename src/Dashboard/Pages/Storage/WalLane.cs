@@ -33,7 +33,10 @@ public sealed record WalLane(MemberView Member, DateTimeOffset Now, IReadOnlyLis
 
     public static WalLane Of(ClusterView view, MemberView? leader, MemberView member, DateTimeOffset now, WalLane? previous)
     {
-        var lane = new WalLane(member, now, [], IncomingTransfer.To(view, member.MemberId)) { Behind = EntriesBehind(leader, member) };
+        var lane = new WalLane(member, now, [], IncomingTransfer.To(view, member.MemberId))
+        {
+            Behind = Replication.EntriesMissing(leader, member),
+        };
         if (previous?.Wal is null || lane.Wal is not { Segments: [var oldest, ..] })
         {
             return lane;
@@ -57,12 +60,6 @@ public sealed record WalLane(MemberView Member, DateTimeOffset Now, IReadOnlyLis
         long bytesToEnd = ((newest.Number - segment.Number) * wal.SegmentBytes) + newest.UsedBytes;
         return Math.Clamp(bytesToEnd - wal.BytesSinceSnapshot, 0, segment.UsedBytes);
     }
-
-    /// <summary>A new leader knows no entry of a lost member, but that member's last view does.</summary>
-    private static ulong? EntriesBehind(MemberView? leader, MemberView member) =>
-        leader is not null && Replication.EntriesBehind(leader, member) is { } unacknowledged
-            ? Math.Min(unacknowledged, leader.Raft.LastIndex - Math.Min(leader.Raft.LastIndex, member.Raft.LastIndex))
-            : null;
 }
 
 /// <param name="At">When the page first missed it.</param>

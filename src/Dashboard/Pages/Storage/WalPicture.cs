@@ -12,6 +12,7 @@ public sealed record WalPicture(ClusterView View, DateTimeOffset Now, IReadOnlyL
     /// <param name="previous">The picture that the page shows, from which the axis and the released segments follow; null for none.</param>
     public static WalPicture Of(ClusterView view, DateTimeOffset now, WalPicture? previous = null)
     {
+        view = LogAlignment.Of(view);
         MemberView? leader = ClusterSummary.Of(view).Leader;
         WalLane[] lanes = [.. view.Members.Select(member => WalLane.Of(view, leader, member, now, previous?.LaneOf(member)))];
 

@@ -27,9 +27,9 @@ public static class WalText
 
     public static string Snapshot(WalLane lane) => lane switch
     {
-        { TakingIndex: { } index } => $"Taking a snapshot at {Units.Count(index)}…",
+        { TakingIndex: { } index } => $"Taking a snapshot at entry {Units.Count(index)}…",
         { SnapshotIndex: 0 } => "No snapshot yet",
-        _ => $"Snapshot at {Units.Count(lane.SnapshotIndex)}",
+        _ => $"Snapshot at entry {Units.Count(lane.SnapshotIndex)}",
     };
 
     /// <summary>The size and the time of the last snapshot; empty if the member has no snapshot.</summary>
@@ -56,10 +56,11 @@ public static class WalText
     public static string EntriesSince(WalLane lane) =>
         Units.Plural((long)lane.EntriesSinceSnapshot, "entry", "entries") + (lane.SnapshotIndex == 0 ? "" : " since");
 
-    /// <summary>How far a lost member is behind, because its bar may lie outside the axis. For others, when the next snapshot comes.</summary>
+    /// <summary>How far a lost or cut-off member is behind, because its bar may lie outside the axis. For others, when the next snapshot comes.</summary>
     public static string Outlook(WalLane lane) => lane switch
     {
-        { Member.Reachable: false, Behind: > 0 and { } behind } => $"{Units.Plural((long)behind, "entry", "entries")} behind the leader",
+        { Member: { Reachable: false } or { Raft.LeaderId: 0 }, Behind: > 0 and { } behind } =>
+            $"{Units.Plural((long)behind, "entry", "entries")} behind the leader",
         { Member.Reachable: true, Wal: { TakingIndex: null } wal } => NextSnapshot(wal, lane.Now),
         _ => "",
     };
@@ -93,7 +94,7 @@ public static class WalText
     /// <summary>The state of a transfer. It has no figure that changes, so that a screen reader announces it once.</summary>
     public static string Transfer(IncomingTransfer transfer)
     {
-        string snapshot = $"snapshot at {Units.Count(transfer.Snapshot.Index)} from {MemberNames.Of(transfer.Sender)}";
+        string snapshot = $"snapshot at entry {Units.Count(transfer.Snapshot.Index)} from {MemberNames.Of(transfer.Sender)}";
         return transfer.State switch
         {
             TransferState.Sending => $"Receiving the {snapshot}",

@@ -32,6 +32,16 @@ public sealed class RaftLogTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_follower_with_all_entries_is_neither_ahead_of_the_leader_nor_behind_it()
+    {
+        _context.Observer.Publish(_context.Observer.Current
+            .With(1, member => member with { Raft = member.Raft with { Progress = [member.Raft.Progress[2] with { Match = 1202 }] } })
+            .With(3, member => member with { Raft = member.Raft with { AppliedIndex = 1210, CommitIndex = 1210, LastIndex = 1210 } }));
+        IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");
+        Assert.Equal("2 entries not confirmed yet, at 1\u202F204", page.FindAll(".lane__words")[2].TextContent);
+    }
+
+    [Fact]
     public void Following_shows_new_entries_and_counts_skipped_ones()
     {
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");

@@ -39,12 +39,13 @@ public sealed class StorageTests : IAsyncDisposable
             Views.Cluster(1).With(1, member => member with { MemoryShares = [new ShareView { Name = share, LimitBytes = 100, UsedBytes = percent }] });
 
         IRenderedComponent<MemoryCard> card = _context.Render<MemoryCard>(parameters => parameters.Add(item => item.View, Using("log", 100)));
-        (long Percent, bool IsOpen, string Note)[] steps = [(79, false, "fullest share"), (80, true, "nearly used up"), (10, true, "fullest share")];
+        (long Percent, bool IsOpen, string Note)[] steps =
+            [(79, false, ""), (80, true, "The memory for events on member infra0 is 80 % full."), (10, true, "")];
         foreach ((long percent, bool isOpen, string note) in steps)
         {
             card.Render(parameters => parameters.Add(item => item.View, Using("events", percent)));
             Assert.Equal(isOpen, card.Find("details").HasAttribute("open"));
-            Assert.Equal($"{note}: Events on infra0, {percent} %", card.Find(".card__note").TextContent);
+            Assert.Equal(note, card.Find(".card__note").TextContent);
         }
     }
 

@@ -16,7 +16,10 @@ public sealed class WalPictureTests : IAsyncDisposable
     [Fact]
     public void A_member_has_its_segments_its_snapshot_and_the_entries_since()
     {
-        IRenderedComponent<WalCard> card = Render(WithWal(Views.Cluster(1), 1, wal => wal with { SyncedIndex = 1150 }));
+        ClusterView view = Views.Cluster(1)
+            .With(1, member => member with { Raft = member.Raft with { Progress = [member.Raft.Progress[0] with { Match = 1150 }] } });
+        IRenderedComponent<WalCard> card = Render(WithWal(view, 1, wal => wal with { SyncedIndex = 1150 }));
+        Assert.Equal("ui/metrics?group=wal", card.Find(".wal-head a").GetAttribute("href"));
         Assert.Equal(["#4 64 MiB", "#5 64 MiB", "1 spare"], card.FindAll(".segment").Select(TextOf));
         Assert.Contains("6.1 MiB, taken in 41 ms, 1 min ago", TextOf(card.Find(".wal__last")), StringComparison.Ordinal);
         Assert.Equal("104 entries since", TextOf(card.Find(".wal__since")));
@@ -28,6 +31,14 @@ public sealed class WalPictureTests : IAsyncDisposable
         Assert.Equal("30%", card.Find(".wal__plot .wal__synced").GetAttribute("width"));
         Assert.Equal(["100%", "12.5%"], card.FindAll(".segment .wal__covered").Select(part => part.GetAttribute("width")));
         Assert.Equal(2, card.FindAll(".table--segments tbody tr").Count);
+    }
+
+    [Fact]
+    public void No_follower_has_committed_more_than_its_leader()
+    {
+        ClusterView view = Views.Cluster(3)
+            .With(2, member => member with { Raft = member.Raft with { LastIndex = 1212, CommitIndex = 1212, AppliedIndex = 1212 } });
+        Assert.Single(Render(view).FindAll(".wal__positions").Select(TextOf).Distinct());
     }
 
     [Fact]
@@ -113,10 +124,10 @@ public sealed class WalPictureTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(10, null, "", "Receiving the snapshot at 900 from infra0", "10 MiB of 40 MiB")]
-    [InlineData(40, null, "", "Installing the snapshot at 900 from infra0", "40 MiB of 40 MiB")]
-    [InlineData(40, 2, "", "Received the snapshot at 900 from infra0", "40 MiB in 2.0 s, 7 s ago")]
-    [InlineData(10, 2, "<cut>", "The transfer of the snapshot at 900 from infra0 has failed", "7 s ago, at 10 MiB of 40 MiB: <cut>")]
+    [InlineData(10, null, "", "Receiving the snapshot at entry 900 from infra0", "10 MiB of 40 MiB")]
+    [InlineData(40, null, "", "Installing the snapshot at entry 900 from infra0", "40 MiB of 40 MiB")]
+    [InlineData(40, 2, "", "Received the snapshot at entry 900 from infra0", "40 MiB in 2.0 s, 7 s ago")]
+    [InlineData(10, 2, "<cut>", "The transfer of the snapshot at entry 900 from infra0 has failed", "7 s ago, at 10 MiB of 40 MiB: <cut>")]
     public void A_transfer_stands_at_its_receiver(int sentMiB, int? seconds, string failure, string state, string details)
     {
         TransferView transfer = Running with { SentBytes = sentMiB << 20, Duration = seconds * TimeSpan.FromSeconds(1), Failure = failure };
@@ -151,7 +162,7 @@ public sealed class WalPictureTests : IAsyncDisposable
         card.Render(parameters => parameters.Add(item => item.View, WithWal(Views.Cluster(1), 1, wal => wal with { TakingIndex = 999 })));
         Assert.StartsWith("Snapshot at", TextOf(card.Find(".wal__last")), StringComparison.Ordinal);
         card.Find("button").Click();
-        Assert.Equal("Taking a snapshot at 999…", TextOf(card.Find(".wal__last")));
+        Assert.Equal("Taking a snapshot at entry 999…", TextOf(card.Find(".wal__last")));
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

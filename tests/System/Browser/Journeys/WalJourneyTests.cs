@@ -24,7 +24,7 @@ public sealed partial class WalJourneyTests(ChromiumFixture chromium) : ClusterT
         await using Window window = await OpenStorageAsync(member);
         await ExpectSegmentsOfFilesAsync(window.Page, member, number: 0);
 
-        Task released = Assertions.Expect(window.Page.Locator(".segment--released")).ToHaveTextAsync("#0 released");
+        Task released = Assertions.Expect(window.Page.Locator(".segment--released")).ToHaveTextAsync("#0 deleted");
         await PutAsync(member, count: 80, bytes: 1 << 20);
         await released;
         await ExpectSegmentsOfFilesAsync(window.Page, member, number: 1);
@@ -163,7 +163,7 @@ public sealed partial class WalJourneyTests(ChromiumFixture chromium) : ClusterT
     [GeneratedRegex("""etcd_disk_wal_fsync_duration_seconds_bucket\{le="([\d.]+)"\} (\d+)""")]
     private static partial Regex SyncBucket();
 
-    [GeneratedRegex(@"Snapshot at (\d+)")]
+    [GeneratedRegex(@"Snapshot at entry (\d+)")]
     private static partial Regex SnapshotIndex();
 
     [GeneratedRegex(@"^([\d.]+)\s(ms|s)\b")]

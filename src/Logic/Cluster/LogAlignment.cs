@@ -1,0 +1,57 @@
+using WebEtcd.Shared.Observation;
+
+namespace WebEtcd.Logic.Cluster;
+
+/// <summary>
+/// Aligns the log indexes of the members to the moment of the leader's report. Reports differ in age,
+/// so side by side they would show a follower ahead of its leader, or a commit without a quorum.
+/// Each resulting index is one that its member has reached. For display only.
+/// </summary>
+public static class LogAlignment
+{
+    /// <summary>Members that are unreachable or in another term keep their own figures.</summary>
+    public static ClusterView Of(ClusterView view)
+    {
+        if (view.FindLeader() is not { Reachable: true, Raft.Role: "leader" } leader)
+        {
+            return view;
+        }
+
+        bool IsInTerm(MemberView member) => member.Reachable && member.Raft.Term == leader.Raft.Term;
+
+        // A snapshot cannot be shown at an earlier index, and proves that its entries are committed.
+        ulong commit = Math.Max(leader.Raft.CommitIndex, view.Members.Where(IsInTerm).Max(SnapshotIndexOf));
+        RaftView lead = leader.Raft with { CommitIndex = commit, LastIndex = Math.Max(leader.Raft.LastIndex, commit) };
+        IEnumerable<MemberView> members = view.Members
+            .Select(member => member.MemberId == leader.MemberId ? member with { Raft = lead } : member)
+            .Select(member => IsInTerm(member) ? Align(member, lead) : member);
+        return view with { Members = [.. members] };
+    }
+
+    private static ulong SnapshotIndexOf(MemberView member) =>
+        Math.Max(member.Storage.LastCheckpointIndex, member.Storage.Wal?.TakingIndex ?? 0);
+
+    private static MemberView Align(MemberView member, RaftView leader)
+    {
+        RaftView raft = member.Raft;
+        ProgressView? progress = leader.Progress.FirstOrDefault(item => item.MemberId == member.MemberId);
+        ulong acknowledged = progress?.Match ?? 0;
+        ulong commit = Math.Min(raft.CommitIndex, leader.CommitIndex);
+        ulong last = Math.Max(raft.LastIndex, acknowledged);
+
+        // In other states, the log can really be longer: it may end with entries of an earlier leader.
+        if (progress is { State: "replicate" })
+        {
+            last = Math.Min(last, leader.LastIndex);
+        }
+
+        WalView? wal = member.Storage.Wal is { } reported
+            ? reported with { SyncedIndex = Math.Min(Math.Max(reported.SyncedIndex, acknowledged), last) }
+            : null;
+        return member with
+        {
+            Raft = raft with { LastIndex = last, CommitIndex = commit, AppliedIndex = Math.Min(raft.AppliedIndex, commit) },
+            Storage = member.Storage with { Wal = wal },
+        };
+    }
+}
