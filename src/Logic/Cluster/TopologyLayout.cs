@@ -174,6 +174,7 @@ public sealed record TopologyLayout(
             health,
             string.Join("; ", nodes.Select(Describe)),
             .. links.Where(link => link.IsBroken && link.Ends.All(end => end.Role != "unreachable")).Select(link => $"{link.First.Name} and {link.Second.Name} cannot reach each other"),
+            .. links.Where(link => link.IsSlow).Select(link => $"The link between {link.First.Name} and {link.Second.Name} is slow"),
         ];
         return string.Join(". ", sentences) + ".";
     }
@@ -263,6 +264,13 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
 public sealed record TopologyLink(TopologyNode First, TopologyNode Second, string State, string Label)
 {
     public bool IsBroken => State == "broken";
+
+    public bool Works => State is "flows" or "waits" or "peer";
+
+    /// <summary>Whether the link works, but has a long round trip.</summary>
+    public bool IsSlow { get; init; }
+
+    public string Caption => !IsSlow ? Label : Label.Length > 0 ? $"slow, {Label}" : "slow";
 
     public IReadOnlyList<TopologyNode> Ends => [First, Second];
 

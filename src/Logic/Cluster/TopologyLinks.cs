@@ -6,6 +6,9 @@ namespace WebEtcd.Logic.Cluster;
 /// <summary>Finds which members reach each other, from what both ends of each link report.</summary>
 internal static class TopologyLinks
 {
+    /// <summary>The default heartbeat interval.</summary>
+    private static readonly TimeSpan SlowRoundTrip = TimeSpan.FromMilliseconds(100);
+
     public static IEnumerable<TopologyLink> Between(ClusterView view, IReadOnlyList<TopologyNode> nodes, MemberView? leader)
     {
         MemberView[] members = [.. nodes.Select(node => view.Members.First(member => member.MemberId == node.MemberId))];
@@ -17,9 +20,18 @@ internal static class TopologyLinks
                 bool isReversed = members[j].MemberId == leader?.MemberId;
                 (int first, int second) = isReversed ? (j, i) : (i, j);
                 (string state, string label) = Assess(members[first], members[second], members[first].MemberId == leader?.MemberId, view.ServingMemberId);
-                yield return new TopologyLink(nodes[first], nodes[second], state, label);
+                var link = new TopologyLink(nodes[first], nodes[second], state, label);
+                TimeSpan? slow = FindSlowRoundTrip(members[first], members[second]) ?? FindSlowRoundTrip(members[second], members[first]);
+                yield return slow is { } roundTrip && link.Works ? link with { IsSlow = true, Label = Units.Latency(roundTrip) } : link;
             }
         }
+    }
+
+    /// <summary>The median keeps one late ping from marking a link. The latest ping ends the mark right after a repair.</summary>
+    private static TimeSpan? FindSlowRoundTrip(MemberView member, MemberView other)
+    {
+        LinkView? link = member.Reachable ? member.Links.FirstOrDefault(item => item.MemberId == other.MemberId) : null;
+        return link?.RoundTrip >= SlowRoundTrip && (link.MedianRoundTrip ?? link.RoundTrip) >= SlowRoundTrip ? link.RoundTrip : null;
     }
 
     private static (string State, string Label) Assess(MemberView first, MemberView second, bool isFromLeader, ulong serving)

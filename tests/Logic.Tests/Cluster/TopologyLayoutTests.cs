@@ -25,6 +25,26 @@ public sealed class TopologyLayoutTests
     }
 
     [Theory]
+    [InlineData(200, 200, true, "slow, 200 ms")]
+    [InlineData(200, null, true, "slow, 200 ms")]
+    [InlineData(200, 1, true, "")]
+    [InlineData(1, 200, true, "")]
+    [InlineData(99, 99, true, "")]
+    [InlineData(200, 200, false, "")]
+    public void A_working_link_is_slow_while_its_pings_stay_late(int latestMs, int? medianMs, bool isConnected, string caption)
+    {
+        LinkView link = Views.Link(3, Views.Start) with
+        {
+            IsConnected = isConnected,
+            RoundTrip = TimeSpan.FromMilliseconds(latestMs),
+            MedianRoundTrip = medianMs * TimeSpan.FromMilliseconds(1),
+        };
+        var layout = TopologyLayout.Of(Views.Cluster(3).With(2, member => member with { Links = [member.Links[0], link] }));
+        Assert.Equal(caption, string.Concat(layout.Links.Where(item => item.IsSlow).Select(item => item.Caption)));
+        Assert.Equal(caption.Length > 0, layout.Description.Contains("infra1 and infra2 is slow", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]

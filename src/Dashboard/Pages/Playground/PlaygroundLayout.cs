@@ -53,11 +53,8 @@ internal static class PlaygroundLayout
         };
     }
 
-    /// <summary>Only the links of the leader have a label with their measured round trip.</summary>
     private static TopologyLink WithDelay(TopologyLink link, PlaygroundView view) =>
-        view.IsSlow(NumberOf(view, link.First), NumberOf(view, link.Second))
-            ? link with { Label = link.Label.Length > 0 ? $"slow, {link.Label}" : "slow" }
-            : link;
+        link with { IsSlow = link.Works && view.IsSlow(NumberOf(view, link.First), NumberOf(view, link.Second)) };
 
     private static int NumberOf(PlaygroundView view, TopologyNode node) => view.Nodes.FirstOrDefault(item => item.Name == node.Name)?.Number ?? 0;
 }
