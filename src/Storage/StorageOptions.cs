@@ -3,6 +3,8 @@ namespace WebEtcd.Storage;
 /// <summary>Settings of the storage.</summary>
 public sealed record StorageOptions
 {
+    public const long DefaultWalSegmentBytes = 64L << 20;
+
     /// <summary>The data directory. Created if it does not exist.</summary>
     public required string DataDirectory { get; init; }
 
@@ -10,7 +12,7 @@ public sealed record StorageOptions
     public bool GuardsAgainstEtcd { get; init; }
 
     /// <summary>File size of the write-ahead log, in bytes. Rounded down to a power of two of at least 16 KiB. An existing log keeps its size.</summary>
-    public long WalSegmentBytes { get; init; } = 64L << 20;
+    public long WalSegmentBytes { get; init; } = DefaultWalSegmentBytes;
 
     /// <summary>Memory for the newest values, in bytes, rounded down to a power of two. Older values are read from disk.</summary>
     public long RevisionMemoryBytes { get; init; } = 16L << 20;

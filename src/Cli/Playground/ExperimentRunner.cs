@@ -46,7 +46,7 @@ internal sealed class ExperimentRunner : IDisposable
         (_nodes, _remote, _traffic, _time) = (nodes, remote, traffic, time);
         _reports = new NodeReports(remote.ReadReportAsync, time);
         _members = new PlaygroundMembers(nodes, remote, _reports, Note, time);
-        _lag = new PlaygroundLag(nodes, remote, Note, time);
+        _lag = new PlaygroundLag(nodes, remote, traffic, Note, time);
         _syncDelayMs = new int[nodes.Count];
     }
 

@@ -6,12 +6,18 @@ namespace WebEtcd.Cli.Playground;
 
 /// <summary>Lets a node fall so far behind that it needs a snapshot. One thread at a time may call it.</summary>
 /// <param name="note">Adds a line to the history that the dashboards show.</param>
-internal sealed class PlaygroundLag(IReadOnlyList<PlaygroundNode> places, PlaygroundRemote remote, Action<string> note, TimeProvider time)
+internal sealed class PlaygroundLag(
+    IReadOnlyList<PlaygroundNode> places, PlaygroundRemote remote, PlaygroundTraffic traffic, Action<string> note, TimeProvider time)
 {
     public const string Prefix = "/playground/missed/";
 
-    /// <summary>More than the default of --snapshot-catchup-entries.</summary>
+    /// <summary>The --snapshot-catchup-entries of the nodes.</summary>
+    public const int CatchUpEntries = 2000;
+
     private const int MissedWrites = 6000;
+
+    /// <summary>With this size, half of the writes fill more than a playground's WAL segment of 1 MiB.</summary>
+    private const int ValueBytes = 360;
 
     /// <summary>The writes of a round run together, so that they share their syncs.</summary>
     private const int WritesPerRound = 100;
@@ -73,7 +79,8 @@ internal sealed class PlaygroundLag(IReadOnlyList<PlaygroundNode> places, Playgr
         {
             var pause = Task.Delay(RoundTime, time);
             string?[] problems = await Task.WhenAll(Enumerable.Range(0, Math.Min(WritesPerRound, MissedWrites - written))
-                .Select(key => remote.PutAsync(others[key % others.Length], $"{Prefix}{key:d2}", $"{written + key}", userToken)));
+                .Select(key => remote.PutAsync(others[key % others.Length], $"{Prefix}{key:d2}", ValueOf(written + key), userToken)));
+            Array.ForEach(problems, traffic.CountWrite);
             written += problems.Count(text => text is null);
             problem = problems.FirstOrDefault(text => text is not null);
             failedRounds = Array.Exists(problems, text => text is null) ? 0 : failedRounds + 1;
@@ -83,6 +90,8 @@ internal sealed class PlaygroundLag(IReadOnlyList<PlaygroundNode> places, Playgr
         return written >= MissedWrites ? null : problem ?? $"only {Units.Count(written)} writes were done in {CutTimeout.TotalSeconds} s";
     }
 
+    private static string ValueOf(int number) => $"{number} ".PadRight(ValueBytes, '.');
+
     /// <summary>Any of the others may be the leader when the node is back, so all take a snapshot. Returns the error message; null for success.</summary>
     private async Task<string?> DropEntriesAsync(PlaygroundNode node, PlaygroundNode[] others, long startedAt)
     {
@@ -91,7 +100,8 @@ internal sealed class PlaygroundLag(IReadOnlyList<PlaygroundNode> places, Playgr
             return $"{node.Name} does not answer";
         }
 
-        ulong neededIndex = behind.Raft.LastIndex + 1;
+        // A snapshot during the writes may already drop entries that the node needs, but too few to delete a segment.
+        ulong neededIndex = behind.Raft.LastIndex + (MissedWrites / 2);
         foreach (PlaygroundNode other in others)
         {
             // Each round asks again, because the node may not have applied all writes at the last snapshot.

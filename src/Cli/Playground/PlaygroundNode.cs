@@ -256,6 +256,7 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
         "--cluster-size", $"{numbers.Length}",
         "--initial-cluster-state", !_wasAdded && number <= PlaygroundPorts.Founders ? "new" : "existing",
         "--initial-cluster-token", "playground",
+        "--snapshot-catchup-entries", $"{PlaygroundLag.CatchUpEntries}",
         "--max-learners", $"{Experiment.MaxNodes - 1}",
     ];
 }

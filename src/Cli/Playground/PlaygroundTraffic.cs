@@ -74,6 +74,9 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
         return problem;
     }
 
+    /// <param name="problem">The error message; null for success.</param>
+    public void CountWrite(string? problem) => Interlocked.Increment(ref problem is null ? ref _successCount : ref _failureCount);
+
     public void Dispose() => SetRate(0);
 
     private async Task RunAsync(int perSecond, string? userToken, CancellationToken stopping)
@@ -112,7 +115,7 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
         string? problem = await put($"{Prefix}{key:d2}", ValueOf(number), userToken);
         Interlocked.Exchange(ref _lastWriteTicks, time.GetElapsedTime(startedAt).Ticks);
         _lastProblem = problem;
-        _ = problem is null ? Interlocked.Increment(ref _successCount) : Interlocked.Increment(ref _failureCount);
+        CountWrite(problem);
         Volatile.Write(ref _isKeyBusy[key], 0);
     }
 

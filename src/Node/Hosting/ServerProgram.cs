@@ -147,6 +147,7 @@ internal static partial class ServerProgram
         });
         if (playground is not null)
         {
+            options.Storage.WalSegmentBytes = PlaygroundEndpoints.WalSegmentBytes;
             builder.Services.AddPlayground(playground);
             ParentProcess.OnEnd(signals.RequestStop);
         }

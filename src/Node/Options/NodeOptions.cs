@@ -98,6 +98,9 @@ internal sealed class StorageOptions
     /// <summary>Time between two passes over the data on disk; zero for none.</summary>
     public TimeSpan VerifyInterval { get; set; }
 
+    /// <summary>Segment size of a new WAL; null for the default. It has no flag: only a playground sets it.</summary>
+    public long? WalSegmentBytes { get; set; }
+
     public long SnapshotCount { get; set; }
     public long SnapshotCatchUpEntries { get; set; }
 

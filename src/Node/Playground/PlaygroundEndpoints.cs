@@ -22,6 +22,9 @@ namespace WebEtcd.Node.Playground;
 /// </summary>
 internal static class PlaygroundEndpoints
 {
+    /// <summary>Small, so that one lesson fills and deletes segments.</summary>
+    public const long WalSegmentBytes = 1 << 20;
+
     public static IServiceCollection AddPlayground(this IServiceCollection services, PlaygroundAccess access)
     {
         services.AddSingleton(access);

@@ -8,6 +8,9 @@ namespace WebEtcd.Dashboard.Pages.Playground;
 /// <param name="Plan">Returns the experiments for a cluster that <see cref="RefusalFor"/> accepts. One that stops the serving node comes last.</param>
 public sealed record PlaygroundLesson(string Name, string Title, string Text, int MinVoters, Func<IReadOnlyList<PlaygroundRow>, IReadOnlyList<Experiment>> Plan)
 {
+    /// <summary>The lesson that shows the WAL view below its text.</summary>
+    public const string Snapshot = "snapshot";
+
     public static IReadOnlyList<PlaygroundLesson> All { get; } =
     [
         new(
@@ -40,9 +43,9 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
             3,
             rows => [new(ExperimentKind.Traffic, Amount: 50), new(ExperimentKind.Slow, LeaderOf(rows), Amount: 150)]),
         new(
-            "snapshot",
+            Snapshot,
             "Send a snapshot",
-            "A follower is cut off, and misses 6,000 writes. The others take a snapshot, and their WALs drop the old entries. "
+            "A follower is cut off, and misses 6,000 writes. The others fill WAL segments, take a snapshot, and delete the oldest segments. "
                 + "When the follower is back, the leader no longer has the entries that it needs, and sends the snapshot instead.",
             3,
             rows => [new(ExperimentKind.FallBehind, FollowerOf(rows))]),

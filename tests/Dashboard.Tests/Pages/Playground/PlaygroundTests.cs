@@ -70,7 +70,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
         callers.AllAreRoot = false;
         page.Find("[aria-label='Cut the link between infra0 and infra1']").Click();
-        page.WaitForAssertion(() => Assert.Equal(PageServices.RootOnly, page.Find(".lessons__problem").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal(PageServices.RootOnly, page.Find(".result--pinned").TextContent.Trim()), DashboardContext.Patience);
         Assert.Empty(_playground.Done);
 
         _context.Render<NavMenu>();
@@ -135,7 +135,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
         Choice(page, Link, "Slow").Click();
         page.WaitForAssertion(() => Assert.Equal("true", Choice(page, Link, "Slow").GetAttribute("aria-pressed")), DashboardContext.Patience);
         Assert.Equal("false", Choice(page, Link, "Works").GetAttribute("aria-pressed"));
-        Assert.Single(page.FindAll(".link__label"), label => label.TextContent.StartsWith("slow", StringComparison.Ordinal));
+        Assert.Single(page.FindAll("[data-slow] .link__label"), label => label.TextContent.StartsWith("slow", StringComparison.Ordinal));
         page.FindAll("button").Single(button => button.TextContent == "Repair everything").Click();
         page.WaitForAssertion(() => Assert.Equal("true", Choice(page, Link, "Works").GetAttribute("aria-pressed")), DashboardContext.Patience);
         Assert.Equal([new Experiment(ExperimentKind.SlowLink, 1, 3, 200), new Experiment(ExperimentKind.Heal)], _playground.Done);
@@ -193,7 +193,9 @@ public sealed class PlaygroundTests : IAsyncDisposable
     {
         _context.Services.AddSingleton<IPlaygroundService>(_playground);
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Empty(page.FindAll("#wal"));
         page.FindAll("button").Single(button => button.TextContent == "Send a snapshot").Click();
+        page.WaitForElement(".lessons + #wal");
         page.WaitForAssertion(() => Assert.Equal([new Experiment(ExperimentKind.FallBehind, 3)], _playground.Done), DashboardContext.Patience);
     }
 

@@ -74,6 +74,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("roles", "/ui/users?show=roles&name=app"),
         ("check", "/ui/users?show=check&name=alice&kind=range&key=/config/a&end=/config/z"),
         ("metrics", "/ui/metrics"),
+        ("metrics-all", "/ui/metrics?group=all"),
         ("metrics-tables", "/ui/metrics?view=table"),
         ("metrics-past", "/ui/metrics?span=7d&until=1d"),
         ("busiest", "/ui/busiest"),
@@ -206,6 +207,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         DemoData.Fill(node);
         await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
         await ShootAsync(window, "playground", "/ui/cluster", width, theme);
+        await ShootAsync(window, "playground-snapshot", "/ui/cluster?lesson=snapshot", width, theme);
         await ShootAsync(window, "playground-node", "/ui/cluster?member=infra1&lesson=cut", width, theme);
         await ShootAsync(window, "playground-bar", "/ui", width, theme);
         foreach ((string name, string query) in new[] { ("palette", ""), ("palette-keys", "/config/app/") })

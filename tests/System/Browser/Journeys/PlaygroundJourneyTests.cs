@@ -50,7 +50,10 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         IPage page = visit.Page;
         await visit.ClickAsync("Send a snapshot");
         await Expect(page.Locator(".replay__now .link[data-state=broken]")).ToHaveCountAsync(2);
+        await Expect(page.Locator("#wal .segment--released").First).ToContainTextAsync("deleted", new() { Timeout = PatienceMs });
         await Expect(page.Locator(".lessons__notes summary")).ToContainTextAsync("has caught up by a snapshot", new() { Timeout = PatienceMs });
+        await Expect(page.Locator("#wal .transfer")).ToContainTextAsync("Received the snapshot");
+        await Expect(page.Locator("dt:text-is('Written') + dd")).ToHaveTextAsync("6\u202F000");
         await Expect(page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(2);
         await visit.ShootAsync("snapshot");
 

@@ -19,7 +19,7 @@ internal static class PagesUnderTest
         new("/ui/storage") { Observing = [""], Asking = ["?hash=3", "?space=/"] },
         new("/ui/watchers") { Asking = [""], Filled = ["?find=nothing"] },
         new("/ui/follow") { Observing = [""] },
-        new("/ui/playground") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut"] },
+        new("/ui/playground") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut", "?lesson=snapshot"] },
         new("/ui/keys")
         {
             Asking = ["", "?new=1", "?key=none", "?key=none&versions=all", "?rev=1"],
@@ -54,7 +54,7 @@ internal static class PagesUnderTest
             Asking = ["", "?new=1", "?show=roles", "?show=roles&new=1", "?show=tokens"],
             Filled = ["?name=alice", "?show=roles&name=app", "?show=check&name=alice&kind=prefix&key=/config/"],
         },
-        new("/ui/metrics") { Observing = ["", "?view=table&member=together&span=1m", "?span=7d&until=1d", "?until=soon"] },
+        new("/ui/metrics") { Observing = ["", "?group=all", "?view=table&member=together&span=1m", "?span=7d&until=1d", "?until=soon"] },
         new("/ui/busiest") { Observing = ["", "?by=growth&period=1h&prefix=/none/&user=ann"] },
         new("/ui/slow-requests") { Observing = ["", "?kind=reads&order=newest", "?member=99"] },
         new("/ui/logs") { Asking = [""], Filled = ["?level=fatal", "?span=7d"] },
