@@ -20,7 +20,7 @@ internal static class PageDirectory
     private static readonly PageEntry[] Pages =
     [
         new("Overview", "Overview", PageLinks.Root, "overview", "home cluster topology health alarms"),
-        new(Keys, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history") { Tab = "Browse" },
+        new(Keys, "Keys", PageLinks.Keys, "keys", "browse folders values edit search history kubernetes k8s registry") { Tab = "Browse" },
         new(Keys, "Transaction", PageLinks.Txn, "txn", "txn compare then else") { Right = PageRight.ReadKeys },
         new(Keys, "Compare revisions", PageLinks.Diff, "keys", "diff changes history added removed folders file")
         {
@@ -33,23 +33,28 @@ internal static class PageDirectory
             Right = PageRight.WriteKeys,
             IsMinor = true,
         },
-        new(Changes, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline") { Right = PageRight.ReadKeys },
+        new(Changes, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline mvcc revisions") { Right = PageRight.ReadKeys },
         new(Changes, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys, IsMinor = true },
         new(Leases, "Leases", PageLinks.Leases, "leases", "ttl expire grant") { Right = PageRight.ReadKeys },
         new(Leases, "Locks and campaigns", PageLinks.Locks, "leases", "mutex holder waiter elections queue") { Right = PageRight.ReadKeys, IsMinor = true },
-        new(Cluster, "Cluster", PageLinks.Cluster, "members", "topology nodes links drawing"),
-        new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft") { IsMinor = true },
-        new(Cluster, "Members", PageLinks.Members, "members", "add remove promote learner quorum move leader") { IsMinor = true },
+        new(Cluster, "Cluster", PageLinks.Cluster, "members", "topology nodes links drawing heartbeats followers"),
+        new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft candidates") { IsMinor = true },
+        new(Cluster, "Members", PageLinks.Members, "members", "add remove replacement promote learner quorum move leader") { IsMinor = true },
         new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment lesson")
         {
             Needs = typeof(IPlaygroundService),
             IsMinor = true,
         },
-        new(Storage, "Storage", PageLinks.Storage, "storage", "wal write-ahead log segments fsync sync snapshots checkpoint compact defragment hash quota backup")
+        new(Storage, "Storage", PageLinks.Storage, "storage",
+            "wal write-ahead log segments fsync sync snapshots checkpoint compaction defragmentation hash quota backup")
         {
             Right = PageRight.Root,
         },
-        new(Storage, "Raft entries", PageLinks.RaftLog, "raft", "raft log commit index applied term proposals") { Right = PageRight.Root },
+        new(Storage, "Raft entries", PageLinks.RaftLog, "raft",
+            "raft log commit index applied term proposals replication trace a request linearizable serializable read")
+        {
+            Right = PageRight.Root,
+        },
         new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "monitoring charts rates latency memory cpu wal fsync snapshots"),
         new(Monitoring, "Busiest", PageLinks.Busiest, "busiest", "top hot keys noisy flood growth folder limits rate") { Right = PageRight.ReadKeys },
         new(Monitoring, "Slow requests", PageLinks.SlowRequests, "slow", "traces latency where time went sync quorum"),

@@ -25,6 +25,20 @@ public sealed class PaletteTests : IAsyncDisposable
         Assert.Contains("Compare revisions", Titles(palette, "Pages"));
     }
 
+    [Theory]
+    [InlineData("compaction", "Storage")]
+    [InlineData("mvcc", "Changes")]
+    [InlineData("linearizable", "Raft entries")]
+    [InlineData("serializable", "Raft entries")]
+    [InlineData("trace", "Raft entries")]
+    [InlineData("replication", "Raft entries")]
+    [InlineData("candidate", "Elections")]
+    [InlineData("heartbeat", "Cluster")]
+    [InlineData("kubernetes", "Keys")]
+    [InlineData("replace member", "Members")]
+    public void A_term_of_etcd_finds_the_page_that_shows_it(string term, string page) =>
+        Assert.Equal(page, Titles(Open(term), "Pages")[0]);
+
     [Fact]
     public void Words_find_pages_members_and_actions()
     {
