@@ -67,6 +67,8 @@ public sealed class DocumentTests
         using TestDirectory directory = new();
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
         JsonElement description = JsonDocument.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative))).RootElement;
+        IEnumerable<string?> groups = description.GetProperty("tags").EnumerateArray().Select(tag => tag.GetProperty("name").GetString());
+        Assert.Equal("KV Watch Lease Cluster Maintenance Auth Lock Election", string.Join(' ', groups));
         List<string> refused = [];
         int calls = 0;
         foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject())

@@ -1,4 +1,5 @@
 using Microsoft.OpenApi;
+using Swashbuckle.AspNetCore.SwaggerGen;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services;
 using WebEtcd.StateMachine;
@@ -121,6 +122,10 @@ internal static class GatewayApiDescription
                 Description = "etcd's v3 API as JSON. Keys and values are base64; 64-bit numbers are strings in responses, and strings or numbers in requests. Responses omit fields that have their default value.",
             });
             swagger.OperationFilter<GatewayOperationFilter>();
+            swagger.DocumentFilter<GatewayDocumentFilter>();
+
+            // The sort is stable, so the operations of all documents keep the order of their routes.
+            swagger.OrderActionsBy(static _ => "");
             swagger.AddSecurityDefinition(Token, new OpenApiSecurityScheme
             {
                 Type = SecuritySchemeType.ApiKey,
@@ -131,6 +136,22 @@ internal static class GatewayApiDescription
             swagger.AddSecurityRequirement(document => new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference(Token, document)] = [] });
         });
         return services;
+    }
+}
+
+/// <summary>Lists the services in the order of their routes, which begin with keys and watches.</summary>
+internal sealed class GatewayDocumentFilter : IDocumentFilter
+{
+    public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context)
+    {
+        if (context.DocumentName == "v3")
+        {
+            swaggerDoc.Tags = context.ApiDescriptions
+                .SelectMany(static api => api.ActionDescriptor.EndpointMetadata.OfType<GatewayRoute>())
+                .DistinctBy(static route => route.Tag)
+                .Select(static route => new OpenApiTag { Name = route.Tag })
+                .ToHashSet();
+        }
     }
 }
 

@@ -29,10 +29,6 @@ internal static class RestDescription
             swagger.DocInclusionPredicate(static (document, api) => document == (api.GroupName ?? Gateway) && !IsHeadOfGet(api));
             swagger.OperationFilter<RestOperationFilter>();
             swagger.DocumentFilter<RestDocumentFilter>();
-
-            // The sort is stable, so the operations keep the order of their routes.
-            Func<ApiDescription, string> usualOrder = swagger.SwaggerGeneratorOptions.SortKeySelector;
-            swagger.OrderActionsBy(api => api.GroupName == Document ? "" : usualOrder(api));
         });
 
         // The address is relative to /swagger, so that it works behind a proxy.
