@@ -60,20 +60,23 @@ public sealed record ClusterSummary(
             return (ClusterHealth.Unavailable, "No leader", $"{reachableText}, but no leader: an election is in progress.", "");
         }
 
+        // No other trouble may hide that the next failure stops the cluster.
+        string spare = DescribeTolerableFailures(tolerableFailures);
+        string WithWarning(string remark) => reachable < voters && tolerableFailures == 0 ? $"{remark} {spare}".TrimStart() : remark;
         if (view.Alarms.Count > 0)
         {
             string alarms = Units.Plural(view.Alarms.Count, "alarm is", "alarms are");
-            return (ClusterHealth.Degraded, "Alarm", $"{reachableText}, and {alarms} active.", "");
+            return (ClusterHealth.Degraded, "Alarm", $"{reachableText}, and {alarms} active.", WithWarning(""));
         }
 
         if (FindDamaged(view, playground) is [_, ..] damaged)
         {
-            return (ClusterHealth.Degraded, "Damage", $"{reachableText}.", $"The data of {MemberNames.Join(damaged)} is damaged.");
+            return (ClusterHealth.Degraded, "Damage", $"{reachableText}.", WithWarning($"The data of {MemberNames.Join(damaged)} is damaged."));
         }
 
         if (ClusterFindings.SlowWrites(view) is { } slow)
         {
-            return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}.", $"{slow.Title}.");
+            return (ClusterHealth.Degraded, "Slow writes", $"{reachableText}.", WithWarning($"{slow.Title}."));
         }
 
         if (QuorumState.FindDoubt(view) is { } doubt)
@@ -81,7 +84,6 @@ public sealed record ClusterSummary(
             return (ClusterHealth.Degraded, "Degraded", $"{reachableText}, but {doubt}.", "");
         }
 
-        string spare = DescribeTolerableFailures(tolerableFailures);
         if (reachable < voters)
         {
             return (ClusterHealth.Degraded, "Degraded", $"{reachableText}.", spare);

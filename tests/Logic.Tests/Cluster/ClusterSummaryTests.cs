@@ -63,7 +63,8 @@ public sealed class ClusterSummaryTests
         ClusterView view = Views.Cluster(3).With(3, member => member with { Reachable = runs, Storage = member.Storage with { Damage = "log at offset 64" } });
         var summary = ClusterSummary.Of(view);
         Assert.Equal((ClusterHealth.Degraded, "Damage"), (summary.Health, summary.Word));
-        Assert.Equal($"{reachable} voting members reachable. The data of infra2 is damaged.", summary.Sentence);
+        string warning = runs ? "" : " You cannot lose another member: writes would stop.";
+        Assert.Equal($"{reachable} voting members reachable. The data of infra2 is damaged.{warning}", summary.Sentence);
     }
 
     [Fact]

@@ -26,6 +26,22 @@ public sealed class SlowWritesTests
         Assert.Equal("3 of 3 voting members reachable. The disk of leader infra0 slows all writes.", summary.Sentence);
     }
 
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(5, false)]
+    public void Other_trouble_does_not_hide_that_no_further_member_may_fail(int members, bool warns)
+    {
+        ClusterView view = Views.Cluster(members).With(3, member => member with { Reachable = false });
+        ClusterSummary[] summaries =
+        [
+            ClusterSummary.Of(SlowDisk(view, 1, 505)),
+            ClusterSummary.Of(view with { Alarms = [new AlarmView(1, "NOSPACE")] }),
+            ClusterSummary.Of(view.With(3, member => member with { Storage = member.Storage with { Damage = "checksum" } })),
+        ];
+        Assert.Equal(["Slow writes", "Alarm", "Damage"], summaries.Select(summary => summary.Word));
+        Assert.All(summaries, summary => Assert.Equal(warns, summary.Remark.Contains("cannot lose another", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void The_summary_names_hanging_disks_when_the_others_are_no_quorum()
     {
