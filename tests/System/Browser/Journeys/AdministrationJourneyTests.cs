@@ -41,6 +41,20 @@ public sealed class AdministrationJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_refused_log_level_is_not_shown_as_chosen()
+    {
+        await using DemoNode node = await DemoNode.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui/logs?span=1h&until=2h");
+        ILocator level = window.Page.Locator("select[name=least]");
+        await Expect(level).ToHaveValueAsync("info");
+        node.Outage = Shared.Errors.EtcdErrors.NoLeader;
+        await level.SelectOptionAsync("debug");
+        await Expect(window.Page.Locator(".result")).ToContainTextAsync("The level was not changed.");
+        await Expect(level).ToHaveValueAsync("info");
+    }
+
+    [Fact]
     public async Task Dragging_over_a_chart_zooms_in_and_the_logs_show_the_same_time()
     {
         await using DemoNode node = await DemoNode.StartAsync(members: 3);
