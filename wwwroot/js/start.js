@@ -24,7 +24,7 @@
     .map((member) => ({ origin: member.content, name: member.dataset.name, cluster: member.dataset.cluster }))
     .filter((member) => member.origin !== location.origin);
 
-  // Time for the own node to answer before the page moves to another member. Shorter when its port refuses connections: then the process has ended, and a
+  // Least time before the page moves to another member. Shorter when its port refuses connections: then the process has ended, and a
   // restarted node does not have the circuit of this page.
   const ownNodeMs = 2000;
   const refusalMs = 200;
@@ -132,14 +132,26 @@
     return `This browser has not reached ${who} for ${seconds} s. ${causes} The page keeps trying.`;
   }
 
-  // Looks for another member at the same time, and moves the page there when the own node does not answer in time.
+  // Looks for another member at the same time, and moves the page there when the own node does not answer.
+  // A slow reconnection does not prove that, because it takes many round trips. So the own node gets one request, after another member has
+  // answered: before that, the browser may have had no network.
   async function tryOthers(loss) {
+    let openRequest = null;
+    const ownNodeAnswers = () => (openRequest ??= askOwnNode().finally(() => { openRequest = null; }));
     let found = findOther();
+    // The timeout of a silent node runs during the wait below.
+    found.then((member) => member && lostAt === loss && ownNodeAnswers());
     await Promise.race([wait(ownNodeMs), gone(loss)]);
     while (lostAt === loss) {
       const member = await found;
+      const stays = member && await ownNodeAnswers();
       if (lostAt !== loss) {
         return;
+      }
+      if (stays) {
+        await wait(1000);
+        found = findOther();
+        continue;
       }
       if (member) {
         const takes = await takesPages(member);
@@ -167,8 +179,7 @@
         show(outOfReach(Math.round((Date.now() - loss) / 1000)));
       }
       await wait(1000);
-      // When no member answered, the browser may have lost its network. Then the own node is back together with the others.
-      found = findOther().then(async (other) => (other && await askOwnNode() ? null : other));
+      found = findOther();
     }
   }
 
