@@ -4,11 +4,12 @@ namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>
 /// The state of the cluster for one circuit, shared by the page and the frame around it. Calls <see cref="Changed"/> at most four times a second, and only when
-/// <see cref="PageUpdateThrottle"/> lets this circuit update.
+/// <see cref="PageUpdateThrottle"/> lets this circuit update. A hidden tab is updated every ten seconds.
 /// </summary>
 internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, PageUpdateThrottle throttle) : IAsyncDisposable
 {
     private static readonly TimeSpan UpdateInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan HiddenInterval = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private readonly CancellationTokenSource _cancellation = new();
@@ -17,9 +18,28 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
     private ClusterView? _latestView;
     private long _receivedEvents;
     private bool _hasChanged;
+    private volatile bool _isHidden;
+    private long _notifiedAt = time.GetTimestamp();
 
     /// <summary>Called on a thread of the pool after <see cref="View"/> changed, and once a second without a change.</summary>
     public event Func<Task>? Changed;
+
+    /// <summary>Like <see cref="Changed"/>, but at the full rate in a hidden tab too.</summary>
+    public event Func<Task>? ChangedEvenIfHidden;
+
+    /// <summary>Whether the browser's tab is hidden. A tab that is shown again is updated at the next tick.</summary>
+    public bool IsHidden
+    {
+        get => _isHidden;
+        set
+        {
+            lock (_lock)
+            {
+                _isHidden = value;
+                _hasChanged = true;
+            }
+        }
+    }
 
     public ClusterView View => _latestView ?? observer.Current;
 
@@ -113,7 +133,14 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
 
     private async Task NotifyAsync()
     {
-        foreach (Func<Task> listener in Changed?.GetInvocationList().Cast<Func<Task>>() ?? [])
+        Func<Task>? listeners = ChangedEvenIfHidden;
+        if (!IsHidden || time.GetElapsedTime(_notifiedAt) >= HiddenInterval)
+        {
+            _notifiedAt = time.GetTimestamp();
+            listeners += Changed;
+        }
+
+        foreach (Func<Task> listener in listeners?.GetInvocationList().Cast<Func<Task>>() ?? [])
         {
             await listener();
         }

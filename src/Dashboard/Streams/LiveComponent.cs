@@ -190,9 +190,19 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         if (firstRender)
         {
             Feed.Follow();
-            Feed.Changed += OnClusterChangedAsync;
+            if (KeepsSession)
+            {
+                Feed.ChangedEvenIfHidden += OnClusterChangedAsync;
+            }
+            else
+            {
+                Feed.Changed += OnClusterChangedAsync;
+            }
         }
     }
+
+    /// <summary>Whether the user's session depends on the updates of this component, so that a hidden tab must not delay them.</summary>
+    private protected virtual bool KeepsSession => false;
 
     /// <summary>Called when the cluster has changed. Renders by default.</summary>
     private protected virtual Task ClusterChangedAsync()
@@ -214,6 +224,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         _secretsChoice?.Toggled -= OnSecretsToggled;
         _user?.RightsChanged -= OnRightsChanged;
         Feed.Changed -= OnClusterChangedAsync;
+        Feed.ChangedEvenIfHidden -= OnClusterChangedAsync;
         await _closed.CancelAsync();
         await LeaveAsync();
         _closed.Dispose();

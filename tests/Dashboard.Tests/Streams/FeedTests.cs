@@ -36,6 +36,40 @@ public sealed class FeedTests : IDisposable
     }
 
     [Fact]
+    public async Task A_hidden_tab_is_updated_every_ten_seconds_and_when_it_is_shown()
+    {
+        var time = new SetSeconds();
+        await using ClusterFeed feed = new(_observer, time, _turns) { IsHidden = true };
+        (long Second, bool IsHidden)[] steps = [(9, true), (10, true), (19, true), (19, false), (19, true)];
+        List<int> updatedSteps = [];
+        int step = -1;
+        TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        // Each tick prepares the step of the next one.
+        feed.ChangedEvenIfHidden += () =>
+        {
+            if (++step < steps.Length)
+            {
+                (time.Seconds, feed.IsHidden) = steps[step];
+            }
+            else
+            {
+                done.TrySetResult();
+            }
+
+            return Task.CompletedTask;
+        };
+        feed.Changed += () =>
+        {
+            updatedSteps.Add(step - 1);
+            return Task.CompletedTask;
+        };
+        feed.Follow();
+        await done.Task.WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
+        Assert.Equal([1, 3], updatedSteps);
+    }
+
+    [Fact]
     public async Task Following_twice_subscribes_once_and_leaving_ends_it()
     {
         ClusterFeed feed = new(_observer, TimeProvider.System, _turns);
@@ -104,5 +138,15 @@ public sealed class FeedTests : IDisposable
         history.Sample();
         Assert.Empty(history.Of(3));
         Assert.Equal(42, history.Of(1)[^1].PutsPerSecond);
+    }
+
+    /// <summary>Its timers run in real time.</summary>
+    private sealed class SetSeconds : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
     }
 }

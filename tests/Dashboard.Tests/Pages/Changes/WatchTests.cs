@@ -2,6 +2,7 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Changes;
+using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 
@@ -41,6 +42,36 @@ public sealed class WatchTests : IAsyncDisposable
         IRenderedComponent<ChangesPage> page = Open("changes?key=/a&as=" + format);
         Assert.Equal(values, string.Join(", ", Texts(page, ".change__value")));
         Assert.Equal(previous, string.Join(", ", Texts(page, ".change__before")));
+    }
+
+    [Theory]
+    [InlineData(7, 0)]
+    [InlineData(8, 1)]
+    public void A_compaction_of_changes_that_came_while_the_tab_was_hidden_is_named(int compacted, int notices)
+    {
+        ClusterFeed feed = _context.Services.GetRequiredService<ClusterFeed>();
+        feed.IsHidden = true;
+        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        _context.Store.Put("/c", "seven");
+        _context.Store.Put("/c", "eight");
+        _context.Store.Compact(compacted);
+        _context.Store.Put("/c", "nine");
+        feed.IsHidden = false;
+        page.WaitForAssertion(() => Assert.Contains("nine", Texts(page, ".change__value")));
+        Assert.Equal(notices, page.FindAll(".notice").Count);
+    }
+
+    [Fact]
+    public void A_compaction_of_changes_that_were_shown_needs_no_notice()
+    {
+        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        _context.Store.Put("/c", "seven");
+        _context.Store.Put("/c", "eight");
+        page.WaitForAssertion(() => Assert.Contains("eight", Texts(page, ".change__value")));
+        _context.Store.Compact(8);
+        _context.Store.Put("/c", "nine");
+        page.WaitForAssertion(() => Assert.Contains("nine", Texts(page, ".change__value")));
+        Assert.Empty(page.FindAll(".notice"));
     }
 
     [Fact]

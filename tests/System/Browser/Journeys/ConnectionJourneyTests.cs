@@ -35,6 +35,76 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_page_stays_on_a_member_that_answers_however_long_it_takes_to_reconnect()
+    {
+        await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 2 });
+        await cluster.StartAsync();
+        await cluster.LeaderAsync();
+        using StallingLink link = new(new Uri(cluster.Members[0].Ports.ClientUrl).Port);
+        await using Window window = await chromium.OpenAsync(link.Address);
+        window.Expect(Complaints.NodeGone);
+        IPage page = window.Page;
+        await Eventually.TrueAsync("a page that knows the other member", async () =>
+        {
+            await window.GoAsync("/ui/leases");
+            return await page.Locator("meta[name=webetcd-member]").CountAsync() > 0;
+        });
+
+        // The reconnection is held until the page has found the other member three times.
+        TaskCompletionSource<IRoute> held = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        int probes = 0;
+        await page.RouteAsync("**/_blazor/negotiate*", route => held.TrySetResult(route) ? Task.CompletedTask : route.ContinueAsync());
+        page.Response += (_, response) => Interlocked.Add(ref probes, response.Url.EndsWith("/livez", StringComparison.Ordinal) ? 1 : 0);
+        link.Cut();
+        link.Restore();
+        link.LetBrowserNotice();
+        await Eventually.TrueAsync("three probes", () => Task.FromResult(Volatile.Read(ref probes) >= 3 && held.Task.IsCompleted));
+        await (await held.Task).ContinueAsync();
+        await Expect(page.Locator("#connection")).ToBeHiddenAsync();
+        Assert.Equal(link.Address.Port, new Uri(page.Url).Port);
+    }
+
+    [Fact]
+    public async Task A_hidden_tab_follows_a_watch_and_names_changes_that_were_compacted_unseen()
+    {
+        await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 1 });
+        await cluster.StartAsync();
+        ClusterMember node = await cluster.LeaderAsync();
+        await using RemoteNode keys = new(new Uri(node.Ports.ClientUrl));
+        await using Window window = await chromium.OpenAsync(keys.Address);
+        ILocator newest = window.Page.Locator(".change__value").First;
+        await window.GoAsync("/ui/watch");
+        await SetHiddenAsync(true);
+
+        // The node handles the messages of a page in order, so it has the visibility after these clicks.
+        await window.Page.GetByRole(AriaRole.Button, new() { Name = "Pause" }).ClickAsync();
+        await window.Page.GetByRole(AriaRole.Button, new() { Name = "Resume" }).ClickAsync();
+        await keys.PutAsync("/k", "two");
+        await keys.PutAsync("/k", "three");
+        await Expect(newest).ToHaveTextAsync("three");
+        using StringContent compaction = new("""{"revision":3}""");
+        using HttpResponseMessage compacted = await node.Process.Http.PostAsync(new Uri("/v3/kv/compaction", UriKind.Relative), compaction);
+        compacted.EnsureSuccessStatusCode();
+        await keys.PutAsync("/k", "four");
+        await Expect(window.Page.Locator(".notice", new() { HasText = "Changes may be missing" })).ToBeVisibleAsync();
+
+        await SetHiddenAsync(false);
+        await keys.PutAsync("/k", "five");
+        await Expect(newest).ToHaveTextAsync("five");
+        await Expect(window.Page.Locator(".notice", new() { HasText = "Changes may be missing" })).ToBeVisibleAsync();
+
+        // A headless browser hides no tab.
+        Task SetHiddenAsync(bool isHidden) => window.Page.EvaluateAsync(
+            """
+            value => {
+                Object.defineProperty(document, "hidden", { value, configurable: true });
+                document.dispatchEvent(new Event("visibilitychange"));
+            }
+            """,
+            isHidden);
+    }
+
+    [Fact]
     public async Task A_watch_shows_the_events_of_the_time_when_the_browser_was_offline()
     {
         await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 1 });
