@@ -95,8 +95,8 @@ async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page
 // A busy machine makes disks slow and members late. Only the page Cluster is meant to show a failure, and only a past one.
 static async Task ThrowIfTroubledAsync(IPage window, string name)
 {
-    const string Warnings = ".trouble, .problem, .news__item, .safety, .events__item--warn, .events__item--bad, .node__note--warn";
-    IReadOnlyList<string> warnings = await window.Locator(Warnings).AllInnerTextsAsync();
+    const string Warnings = ".trouble, .problem, .news__item, .safety, .events__item--warn, .events__item--bad, .node__note--warn, [data-slow]";
+    IReadOnlyList<string> warnings = await window.Locator(Warnings).AllTextContentsAsync();
     string health = await window.Locator(".serving__word").InnerTextAsync();
     if (warnings.Count > 0 || health != "Healthy")
     {
