@@ -17,7 +17,7 @@ internal sealed class LeasedKeys
     public static ByteString[] SortedKeysOf(LeaseEntry lease)
     {
         ByteString[] keys = [.. lease.Keys];
-        Array.Sort(keys, static (left, right) => left.Span.SequenceCompareTo(right.Span));
+        KeySort.Sort(keys);
         return keys;
     }
 
