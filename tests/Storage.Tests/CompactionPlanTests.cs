@@ -45,11 +45,23 @@ public sealed class CompactionPlanTests
         Assert.Equal(isMoved ? Records - 11 - liveRecords : 0, result.DeletedRecords);
     }
 
-    [Fact]
-    public void A_small_store_keeps_no_obsolete_record()
+    [Theory]
+    [InlineData(8, 1, long.MaxValue, true)]
+    [InlineData(100, 11, long.MaxValue, false)]
+    [InlineData(100, 12, long.MaxValue, true)]
+    [InlineData(100, 3, 1000, false)]
+    [InlineData(100, 4, 1000, true)]
+    [InlineData(100, 1, 0, true)]
+    public void A_store_of_more_than_a_page_is_written_again_only_for_a_fair_share_or_a_purge(
+        int records, int obsolete, long toleratedBytes, bool isMoved)
     {
-        using RevisionStore store = Fill(100);
-        Assert.Equal(1, store.Compact(revision => revision.Main == 99, () => false, toleratedBytes: long.MaxValue).DeletedRecords);
+        using RevisionStore store = Fill(records);
+        long end = store.CurrentRange().End;
+        bool IsObsolete(Revision revision) => revision.Main >= records + 2 - obsolete;
+
+        CompactionResult result = store.Compact(IsObsolete, () => false, toleratedBytes: toleratedBytes);
+        Assert.Equal(isMoved ? obsolete : 0, result.DeletedRecords);
+        Assert.Equal(isMoved, store.CurrentRange().End > end);
     }
 
     [Fact]

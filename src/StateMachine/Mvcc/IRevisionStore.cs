@@ -107,7 +107,9 @@ public interface IRevisionStore
     /// leave any obsolete records.
     /// </summary>
     /// <param name="lastDeletion">Records of deletions after this revision stay, even if they are obsolete.</param>
-    /// <param name="toleratedBytes">While the store is not larger than this, obsolete records may stay if many other records would have to be moved to delete them.</param>
+    /// <param name="toleratedBytes">
+    /// Obsolete records may stay if many others would have to be moved to delete them. Few stay in a store larger than this, and none with 0.
+    /// </param>
     CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0);
 
     /// <summary>

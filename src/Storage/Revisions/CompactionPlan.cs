@@ -11,6 +11,12 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     /// <summary>A compaction moves up to this many live bytes to free one. So obsolete records that stay take less than half the space of the live ones.</summary>
     private const int MovedPerFreedByte = 2;
 
+    /// <summary>The same limit if at most one file has to be moved.</summary>
+    private const int QuicklyMovedPerFreedByte = 8;
+
+    /// <summary>The same limit if the store is larger than is tolerated. Its live records alone may make it so.</summary>
+    private const int UrgentlyMovedPerFreedByte = 32;
+
     /// <summary>Up to this many records of a step are read one by one.</summary>
     private const int MaxSingleReads = 16;
 
@@ -36,7 +42,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
 
     /// <summary>Reads the files of a range, or their outlines. Returns null if <paramref name="shouldStop"/>, which is called before each file, became true.</summary>
     /// <param name="end">The log must be on disk up to this address.</param>
-    /// <param name="toleratedBytes">The compaction goes on to the last obsolete record if the log would otherwise stay larger than this.</param>
+    /// <param name="toleratedBytes">A larger log is compacted for a smaller gain. With 0, no obsolete record stays.</param>
     internal static CompactionPlan? Make(RevisionDevice device, RevisionLayout layout, CompactionRule rule, long begin, long end, long toleratedBytes, Func<bool> shouldStop)
     {
         var plan = new CompactionPlan(layout, rule, begin, end);
@@ -127,10 +133,15 @@ internal sealed class CompactionPlan : ILogRecordVisitor
             CountBestSteps(step => (MovedPerFreedByte * step.ObsoleteBytes) - step.LiveBytes), CountBestSteps(step => step.ObsoleteRecords - step.LiveRecords));
         Step[] rest = _steps[worthwhileSteps..(NumberOf(ObsoleteEnd - 1) + 1)];
         long leftBytes = rest.Sum(step => step.ObsoleteBytes);
+        long movedBytes = rest.Sum(step => step.KeptBytes);
 
-        // Moving one file is quick, so small stores keep no obsolete records.
-        bool isQuick = rest.Sum(step => step.KeptBytes) <= 1L << _layout.SegmentBits;
-        bool needsSpace = freeDiskBytes < 2 * leftBytes || _steps.Sum(step => step.KeptBytes) + leftBytes > toleratedBytes;
+        // Moving one file is quick, but doing so every few minutes for a few bytes wears out a disk.
+        long quickBytes = Math.Clamp(QuicklyMovedPerFreedByte * leftBytes, _layout.PageBytes, 1L << _layout.SegmentBits);
+        bool isQuick = movedBytes <= quickBytes;
+        bool isTooLarge = _steps.Sum(step => step.KeptBytes) + leftBytes > toleratedBytes;
+        bool needsSpace = toleratedBytes == 0
+            || freeDiskBytes < 2 * leftBytes
+            || (isTooLarge && movedBytes <= UrgentlyMovedPerFreedByte * leftBytes);
         End = isQuick || needsSpace ? ObsoleteEnd : worthwhileSteps > 0 ? _steps[worthwhileSteps - 1].ObsoleteEnd : _begin;
     }
 
