@@ -12,12 +12,6 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// </summary>
 public sealed class MvccStore : IEventHistory
 {
-    /// <summary>Revision of the first write in a new store.</summary>
-    private const long FirstWriteRevision = 2;
-
-    /// <summary>The memory of an event besides its key and value.</summary>
-    private const int EventObjectBytes = 200;
-
     private long _currentRevision = 1;
     private long _compactedRevision = -1;
     private long _sizeInUseBytes;
@@ -83,7 +77,7 @@ public sealed class MvccStore : IEventHistory
     /// <summary>True if <see cref="CompactPhysically"/> must wait for a checkpoint, because no checkpoint contains the compaction yet.</summary>
     public bool IsCompactionAwaitingCheckpoint => Compactor.IsAwaitingCheckpoint;
 
-    /// <summary>Compactions leave no obsolete records in a store that would then be larger than this.</summary>
+    /// <summary>Compactions leave few obsolete records in a store that would then be larger than this.</summary>
     internal long ToleratedBytes { get; set; } = long.MaxValue;
 
     /// <summary>While true, compactions leave no obsolete records, however small the store is on disk: each of them takes memory.</summary>
@@ -180,44 +174,14 @@ public sealed class MvccStore : IEventHistory
     public HistoryView OpenHistory() => new(this);
 
     /// <inheritdoc/>
-    public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue)
-    {
-        long bytes = 0;
-        int before = events.Count;
-        long last = Math.Min(toRevision, CurrentRevision);
-        long next = Math.Max(fromRevision, FirstWriteRevision);
-        for (int read = 0; next <= last && read < maxRevisions && bytes < maxBytes; next++, read++)
-        {
-            int changeCount = CountChanges(next);
-            if (changeCount > IEventHistory.LargeRevisionChanges && read > 0 && maxBytes < long.MaxValue)
-            {
-                break;
-            }
-
-            for (int sub = 0; sub < changeCount; sub++)
-            {
-                var revision = new Revision(next, sub);
-                if (Store.TryRead(revision, out RevisionRecord record))
-                {
-                    events.Add(ToEvent(record, sharesName: changeCount > 1));
-                    bytes += events[^1].PayloadBytes + EventObjectBytes;
-                }
-                else if (!IsCompacted(next))
-                {
-                    throw new InvalidOperationException($"The revision store lacks record {revision}, which was not compacted.");
-                }
-            }
-        }
-
-        // The events are complete only if no compaction was accepted meanwhile.
-        if (fromRevision < CompactedRevision)
-        {
-            events.RemoveRange(before, events.Count - before);
-            return -1;
-        }
-
-        return next > last ? toRevision + 1 : next;
-    }
+    public long ReadEvents(
+        long fromRevision,
+        long toRevision,
+        int maxRevisions,
+        List<Event> events,
+        long maxBytes = long.MaxValue,
+        IEnumerable<(ByteString Key, ByteString RangeEnd)>? ranges = null) =>
+        new EventReader(this, events, maxRevisions, maxBytes).Read(fromRevision, toRevision, ranges);
 
     /// <inheritdoc/>
     public int CountChanges(long revision)
@@ -353,43 +317,6 @@ public sealed class MvccStore : IEventHistory
 
     /// <summary>Makes all further reads fail, because no index could replace the dropped one. They would otherwise find no keys.</summary>
     internal void LoseIndex() => _index = null;
-
-    /// <summary>Read under the lock, because copied records can change both revisions at once.</summary>
-    private bool IsCompacted(long revision)
-    {
-        using (Gate.Enter())
-        {
-            return revision <= CompactedRevision;
-        }
-    }
-
-    /// <param name="sharesName">
-    /// Whether a deletion takes its name from the index. No request limits the names of a deleted range, so a copy could be as large as the index.
-    /// </param>
-    private Event ToEvent(in RevisionRecord record, bool sharesName)
-    {
-        if (!record.IsTombstone)
-        {
-            return new Event { Type = Event.Types.EventType.Put, Kv = record.KeyValue };
-        }
-
-        KeyValue deleted = record.KeyValue;
-        if (sharesName)
-        {
-            using (Gate.Enter())
-            {
-                if (Index.FindName(deleted.Key.Span) is { } name)
-                {
-                    // Even the empty value refers to the bytes of the record.
-                    deleted = deleted.Clone();
-                    deleted.Value = ByteString.Empty;
-                    deleted.Key = UnsafeByteOperations.UnsafeWrap(name);
-                }
-            }
-        }
-
-        return new Event { Type = Event.Types.EventType.Delete, Kv = deleted };
-    }
 }
 
 /// <summary>The large ranges that are being read. Their records must not be deleted. Guarded by <see cref="MvccStore.Gate"/>.</summary>
@@ -447,7 +374,14 @@ public interface IEventHistory
     /// <paramref name="fromRevision"/> is compacted.
     /// </summary>
     /// <param name="maxBytes">No further revision is read when the events take this much memory. With a limit, only the first one may be large.</param>
-    long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue);
+    /// <param name="ranges">In etcd's notation. Events of other keys may be left out, and their revisions do not count then.</param>
+    long ReadEvents(
+        long fromRevision,
+        long toRevision,
+        int maxRevisions,
+        List<Event> events,
+        long maxBytes = long.MaxValue,
+        IEnumerable<(ByteString Key, ByteString RangeEnd)>? ranges = null);
 
     /// <summary>The number of events of a revision that can be read.</summary>
     int CountChanges(long revision);

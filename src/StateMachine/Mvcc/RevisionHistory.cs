@@ -4,7 +4,7 @@ namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
 /// The revisions of one key before its newest revision, in order. A short history is a part of a shared array (<see cref="HistorySpace"/>), with room for the next power of
-/// two. A longer history has its own array.
+/// two. A longer history has its own array. After the start, no item is overwritten, so a copy stays valid without the lock.
 /// </summary>
 internal struct RevisionHistory
 {

@@ -14,6 +14,9 @@ internal sealed class HistoryFeed(
 {
     private const int WatchersPerLock = 64;
 
+    /// <summary>For more ranges, searching the key index for their changes costs more than reading all events of a batch.</summary>
+    private const int MaxSearchedRanges = 1024;
+
     /// <summary>Each response has its own list of the shared events, so long lists are sent before more are made.</summary>
     private const int EventsPerLock = 64 * 1024;
 
@@ -104,7 +107,7 @@ internal sealed class HistoryFeed(
             }
 
             _events.Clear();
-            long next = history.ReadEvents(from, to, limit, _events, batchBytes);
+            long next = history.ReadEvents(from, to, limit, _events, batchBytes, _passWatchers.RangesIfAtMost(MaxSearchedRanges));
             if (next >= 0 && (next <= from || next > to + 1))
             {
                 throw new InvalidOperationException($"history returned {next} as the revision after {from} to {to}");

@@ -100,6 +100,19 @@ internal sealed class WatcherGroup
         }
     }
 
+    /// <summary>The different ranges of the watchers, in etcd's notation; null if there are more.</summary>
+    public List<(ByteString Key, ByteString RangeEnd)>? RangesIfAtMost(int maxCount)
+    {
+        if (_singleKeyBuckets.Count + _rangeBuckets.Count > maxCount)
+        {
+            return null;
+        }
+
+        List<WatcherBucket> buckets = [.. _singleKeyBuckets.Values];
+        _rangeBuckets.CopyTo(buckets);
+        return buckets.ConvertAll(static bucket => (bucket.Range.Key, bucket.Range.RangeEnd));
+    }
+
     private static void AddMatch(WatcherBucket bucket, Event change, List<WatcherBucket> matchedBuckets)
     {
         if (!bucket.HasMatches)

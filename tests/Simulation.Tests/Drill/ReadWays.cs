@@ -22,6 +22,7 @@ internal static class ReadWays
         ("range", (store, _) => store.Machine.Range(Everything()).ToByteArray()),
         ("stream", (store, _) => [.. Stream(store, new WireBytes()).Bytes]),
         ("watch from history", (store, _) => Watch(store)),
+        ("history of all keys", (store, _) => AllEvents(store.Machine.Kv)),
         ("compare", CompareValue),
         ("search", (store, _) => Search(store)),
         ("hash", (store, _) => store.Machine.HashKv(0).ToByteArray()),
@@ -58,6 +59,14 @@ internal static class ReadWays
         }
 
         return [.. Enumerable.Range(0, sink.Count).SelectMany(_ => sink.Take().ToByteArray())];
+    }
+
+    /// <summary>Watchers of many keys read the history without the key index.</summary>
+    private static byte[] AllEvents(MvccStore keys)
+    {
+        var events = new List<Event>();
+        keys.ReadEvents(keys.CompactedRevision, keys.CurrentRevision, int.MaxValue, events);
+        return [.. events.SelectMany(change => change.ToByteArray())];
     }
 
     private static byte[] CompareValue(DrillStore store, KeyValue pair)

@@ -2,6 +2,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.StateMachine.Following;
+using WebEtcd.StateMachine.Tests.Mvcc;
 using WebEtcd.Testing.State;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 
@@ -75,6 +76,7 @@ internal sealed class CopyingMachine
     /// <summary>Compares the hashes of both histories at every revision that both can read.</summary>
     public void AssertEqualHistory()
     {
+        RangeChangesTests.AssertIndexListsAllEvents(Copy);
         Assert.Equal(Source.Revision, Copy.Revision);
         Assert.Equal(Source.Machine.Kv.CompactedRevision, Copy.Machine.Kv.CompactedRevision);
         for (long revision = Math.Max(2, Source.Machine.Kv.CompactedRevision); revision <= Source.Revision; revision++)

@@ -4,6 +4,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Mvcc;
+using WebEtcd.StateMachine.Tests.Mvcc;
 using WebEtcd.StateMachine.Txn;
 
 namespace WebEtcd.StateMachine.Tests.Model;
@@ -380,6 +381,7 @@ public sealed class HistoryModelTests
             }
 
             Assert.Equal(expected, events.Select(static one => (one.Type == Event.Types.EventType.Delete, one.Kv.Key.ToStringUtf8(), one.Kv.ModRevision)));
+            RangeChangesTests.AssertIndexListsAllEvents(_machine);
         }
 
         private void CheckLeases()

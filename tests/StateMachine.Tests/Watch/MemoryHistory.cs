@@ -6,7 +6,7 @@ namespace WebEtcd.StateMachine.Tests.Watch;
 
 /// <summary>
 /// An event history that keeps every revision, and hides the compacted ones. It also provides the expected events: <see cref="AllEvents"/>
-/// ignores compaction.
+/// ignores compaction. Every second read leaves out the events of foreign keys, as the real history may.
 /// </summary>
 internal sealed class MemoryHistory : IEventHistory
 {
@@ -90,7 +90,13 @@ internal sealed class MemoryHistory : IEventHistory
         }
     }
 
-    public long ReadEvents(long fromRevision, long toRevision, int maxRevisions, List<Event> events, long maxBytes = long.MaxValue)
+    public long ReadEvents(
+        long fromRevision,
+        long toRevision,
+        int maxRevisions,
+        List<Event> events,
+        long maxBytes = long.MaxValue,
+        IEnumerable<(ByteString Key, ByteString RangeEnd)>? ranges = null)
     {
         BeforeRead?.Invoke();
         lock (_gate)
@@ -107,7 +113,8 @@ internal sealed class MemoryHistory : IEventHistory
             foreach (Event happened in _events)
             {
                 long revision = happened.Kv.ModRevision;
-                if (revision < fromRevision || revision > toRevision)
+                bool isForeign = ranges?.Any(range => new KeySpan(range.Key, range.RangeEnd).Contains(happened.Kv.Key.Span)) == false;
+                if ((isForeign && ReadCalls % 2 == 0) || revision < fromRevision || revision > toRevision)
                 {
                     continue;
                 }
