@@ -178,6 +178,45 @@ public sealed class CheckpointRuleTests
         Assert.False(again.IsCheckpointOverdue);
     }
 
+    [Theory]
+    [InlineData(1, 1, 30)]
+    [InlineData(256 << 10, 1, 120)]
+    [InlineData(256 << 10, 1400, 30)]
+    [InlineData(4 << 20, 1, 600)]
+    public async Task The_interval_begins_with_the_first_new_entry_and_is_longer_while_the_tables_outweigh_the_log(
+        int tableBytes, int entries, int seconds)
+    {
+        var clock = new Clock();
+        StorageOptions options = Options(checkpointEntries: 0, catchUp: 0) with { CheckpointInterval = TimeSpan.FromSeconds(30) };
+        using (NodeStorage storage = _member.Open(options, clock))
+        {
+            Append(storage, 1);
+            await storage.CheckpointAsync(_last, 1, 2, new byte[tableBytes]);
+
+            // A commit index is no entry: the checkpoint would be the same.
+            storage.Append(new HardState(1, 1, _last), [], sync: true);
+            Assert.Null(storage.View().Wal!.DueAt);
+            clock.Seconds += 3600;
+            Assert.False(storage.CheckpointDue);
+            Append(storage, entries);
+            AssertDueInTime(storage);
+        }
+
+        using NodeStorage again = _member.Open(options, clock);
+        AssertDueInTime(again);
+
+        void AssertDueInTime(NodeStorage storage)
+        {
+            Assert.False(storage.CheckpointDue);
+            clock.Seconds += seconds - 1;
+            Append(storage, 1);
+            Assert.False(storage.CheckpointDue);
+            clock.Seconds++;
+            Assert.True(storage.CheckpointDue);
+            Assert.Equal(clock.GetUtcNow(), storage.View().Wal!.DueAt);
+        }
+    }
+
     private static StorageOptions Options(long checkpointEntries, ulong catchUp) => new()
     {
         DataDirectory = StorageWorld.Root,
@@ -200,5 +239,14 @@ public sealed class CheckpointRuleTests
             _last++;
             storage.Append(new HardState(term, 1, 0), [new Entry(term, _last, EntryType.Normal, new byte[200])], sync: true);
         }
+    }
+
+    private sealed class Clock : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
+
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddSeconds(Seconds);
     }
 }

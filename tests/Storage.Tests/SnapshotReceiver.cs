@@ -14,10 +14,10 @@ internal sealed class SnapshotReceiver
     /// <summary>Names of the directories of revision stores.</summary>
     internal IReadOnlyList<string> Stores() => [.. Disk.List(Path.Combine(StorageWorld.Root, "member")).Where(name => name.StartsWith("store-", StringComparison.Ordinal))];
 
-    internal NodeStorage Open(StorageOptions? options = null)
+    internal NodeStorage Open(StorageOptions? options = null, TimeProvider? time = null)
     {
         Observer = new NullObserver();
-        var storage = NodeStorage.Open(options ?? StorageWorld.Options, Disk, TimeProvider.System, Observer);
+        var storage = NodeStorage.Open(options ?? StorageWorld.Options, Disk, time ?? TimeProvider.System, Observer);
         if (storage.Recovered.Identity is null)
         {
             storage.Bootstrap(StorageWorld.Identity);

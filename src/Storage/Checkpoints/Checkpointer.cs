@@ -41,7 +41,7 @@ internal sealed class Checkpointer
     private StoredCheckpoint? _current;
     private long _lastLogAddress;
     private long _lastLogEntries;
-    private long _lastTimestamp;
+    private volatile CheckpointTimer _timer;
     private long _postponedAt = long.MinValue;
     private long _freeBytesReadAt;
     private long _freeBytes = long.MaxValue;
@@ -69,12 +69,12 @@ internal sealed class Checkpointer
 
         // The replayed entries count, or the log of a node that is killed again and again would grow without a checkpoint.
         _lastLogAddress = log.TailAddress - log.ReplayedBytes;
-        _lastTimestamp = time.GetTimestamp();
+        _timer = new CheckpointTimer(time, options.CheckpointInterval, recoveredCheckpoint?.State);
         _logFirstIndex = log.StartOfEntries.Index + 1;
     }
 
     /// <summary>
-    /// True if a checkpoint was requested, if the log has grown enough since the last checkpoint, or if it has grown at all and that checkpoint is old.
+    /// True if a checkpoint was requested, if the log has grown enough since the last checkpoint, or if its first entry after that is old.
     /// </summary>
     internal bool IsDue
     {
@@ -86,7 +86,7 @@ internal sealed class Checkpointer
                 || bytes >= DueBytes
                 || (bytes >= MinLogBytes && IsDiskSpaceLow(bytes))
                 || (_options.CheckpointEntries > 0 && entries >= _options.CheckpointEntries)
-                || (bytes > 0 && _time.GetElapsedTime(Interlocked.Read(ref _lastTimestamp)) >= _options.CheckpointInterval);
+                || _timer.TimeLeft(_log.LastIndex, bytes) <= TimeSpan.Zero;
         }
     }
 
@@ -125,7 +125,6 @@ internal sealed class Checkpointer
         Progress progress = _progress;
         long lastAddress = Interlocked.Read(ref _lastLogAddress);
         long bytes = _log.TailAddress - lastAddress;
-        TimeSpan age = _time.GetElapsedTime(Interlocked.Read(ref _lastTimestamp));
         return new WalView
         {
             FirstIndex = LogFirstIndex,
@@ -135,7 +134,7 @@ internal sealed class Checkpointer
             BytesSinceSnapshot = bytes,
             DueEntries = _options.CheckpointEntries,
             DueBytes = DueBytes,
-            DueAt = bytes > 0 ? _time.GetUtcNow() + (_options.CheckpointInterval - age) : null,
+            DueAt = _time.GetUtcNow() + _timer.TimeLeft(_log.LastIndex, bytes),
         };
     }
 
@@ -286,7 +285,7 @@ internal sealed class Checkpointer
         ulong index = plan.Checkpoint.State.AppliedIndex;
         Interlocked.Exchange(ref _lastLogAddress, plan.LogAddress);
         Interlocked.Exchange(ref _lastLogEntries, plan.LogEntries);
-        Interlocked.Exchange(ref _lastTimestamp, _time.GetTimestamp());
+        _timer = new CheckpointTimer(_time, _options.CheckpointInterval, plan.Checkpoint.State);
         SnapshotView last = Describe(plan.Checkpoint) with { At = _time.GetUtcNow(), Duration = took, IsReceived = isReceived };
         _progress = new Progress(last, _progress.Count + 1, TakingIndex: null);
         _observer.CheckpointTaken(index, took);

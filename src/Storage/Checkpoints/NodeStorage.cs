@@ -139,7 +139,7 @@ public sealed class NodeStorage : IDisposable
     public IRevisionStore Revisions => _revisions;
 
     /// <summary>
-    /// True if the log has grown enough since the last checkpoint, if it has grown at all and that checkpoint is old, or if a compaction has freed space.
+    /// True if the log has grown enough since the last checkpoint, if its first entry after that is old, or if a compaction has freed space.
     /// </summary>
     public bool CheckpointDue => _checkpoints.IsDue || HasFreeableSpace;
 

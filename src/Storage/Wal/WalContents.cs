@@ -4,7 +4,7 @@ namespace WebEtcd.Storage.Wal;
 
 /// <summary>
 /// Describes the content of the log: the range of its entries, their terms, and the position from which each segment can be read. The scanner reports all
-/// records at start, then the writer reports new records. Not thread-safe, except for <see cref="LastIndexIn"/>.
+/// records at start, then the writer reports new records. Not thread-safe, except for <see cref="LastIndex"/> and <see cref="LastIndexIn"/>.
 /// </summary>
 internal sealed class WalContents
 {
@@ -25,7 +25,7 @@ internal sealed class WalContents
 
     internal ulong StartTerm { get; private set; }
 
-    internal ulong LastIndex { get; private set; }
+    internal ulong LastIndex { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     internal HardState HardState { get; private set; }
 

@@ -60,6 +60,9 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>Number of entries appended since the log was opened.</summary>
     internal long AppendedEntries => Interlocked.Read(ref _appendedEntries);
 
+    /// <summary>Index of the last written entry. Any thread may read it.</summary>
+    internal ulong LastIndex => _contents.LastIndex;
+
     private long _appendedEntries;
 
     /// <summary>Bytes of the entries after the checkpoint that the log had when it was opened.</summary>
