@@ -17,7 +17,7 @@ public static class IndexSize
 
     /// <summary>
     /// 24 bytes in the history of its key, up to 32 in the store's hash index while that doubles, and 16 in the list of a backup.
-    /// The rest is for its time and origin.
+    /// The rest is for its time and origin, and for the 1 to 3 bytes that the store's address cache takes in a full heap.
     /// </summary>
     private const long VersionBytes = 80;
 

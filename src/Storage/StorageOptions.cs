@@ -17,6 +17,9 @@ public sealed record StorageOptions
     /// <summary>Memory for the newest values, in bytes, rounded down to a power of two. Older values are read from disk.</summary>
     public long RevisionMemoryBytes { get; init; } = 16L << 20;
 
+    /// <summary>Maximum memory for the addresses of older values, in bytes. A value without one takes longer to read.</summary>
+    public long AddressCacheBytes { get; init; } = long.MaxValue;
+
     /// <summary>File size of the revision store, in bytes, rounded down to a power of two.</summary>
     public long RevisionSegmentBytes { get; init; } = 64L << 20;
 
@@ -41,7 +44,7 @@ public sealed record StorageOptions
     /// <summary>A checkpoint is due after this many entries; 0 for no limit. Corresponds to etcd's --snapshot-count.</summary>
     public long CheckpointEntries { get; init; }
 
-    /// <summary>A checkpoint is due after this time if the log has grown since the last checkpoint.</summary>
+    /// <summary>A checkpoint is due this long after the first new entry; later if its tables are large.</summary>
     public TimeSpan CheckpointInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Runs background work synchronously, so that tests can count the disk operations.</summary>

@@ -69,6 +69,7 @@ internal sealed record OpenedDataDirectory(
         WalSegmentBytes = options.Storage.WalSegmentBytes ?? WebEtcd.Storage.StorageOptions.DefaultWalSegmentBytes,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
         RevisionMemoryBytes = memory.Of(Ceilings.NewestValues),
+        AddressCacheBytes = memory.Of(Ceilings.RecordAddresses),
         LogMemoryBytes = memory.Log.LimitBytes,
         CheckpointEntries = options.Storage.SnapshotCount,
     };

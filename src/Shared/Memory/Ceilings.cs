@@ -85,6 +85,9 @@ public static class Ceilings
     /// <summary>24 MiB: the hash index and the pages of the store that a snapshot brings, which is open beside the current one.</summary>
     public static Ceiling SecondStore { get; } = Ceiling.Fixed(24 * MiB);
 
+    /// <summary>1.5 MiB: the cache of record addresses. It grows with the versions, and their estimate has room for it.</summary>
+    public static Ceiling RecordAddresses { get; } = new(128);
+
     /// <summary>6 MiB: history up to this size counts as small. Snapshots, backups and every start carry it too.</summary>
     public static Ceiling SmallHistory { get; } = new(32, MostBytes: 128 * MiB);
 

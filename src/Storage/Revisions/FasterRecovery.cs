@@ -9,24 +9,30 @@ internal static class FasterRecovery
     internal const int IndexBytesPerRecord = 16;
 
     /// <param name="loaded">Checks the records of each page that may stay in memory.</param>
+    /// <param name="addresses">Receives the places of all records.</param>
     internal static FasterKV<RevisionKey, SpanByte> Open(
-        RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange from, RecordChecker loaded)
+        RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange from, RecordChecker loaded, AddressCache addresses)
     {
-        void CheckLoadedPage(long address, Span<byte> page)
+        // FasterKV keeps only the last pages in memory. All that could fit there are read with their values, and checked.
+        long lastPages = 1L << layout.MemoryBits;
+        long wholeFrom = Math.Max(from.Begin, (from.End - lastPages) >> layout.PageBits << layout.PageBits);
+        void OnLoadedPage(long address, Span<byte> page)
         {
             // A page that cannot be read looks empty, and that is no damage.
             latch.ThrowIfFailed();
             int begin = (int)Math.Clamp(from.Begin - address, 0, page.Length);
             int end = (int)Math.Clamp(from.End - address, begin, page.Length);
+            addresses.AddPage(address + begin, page[begin..end]);
+            if (address + page.Length <= wholeFrom)
+            {
+                return;
+            }
 
             // FasterKV resets flags in the compacted records of a page too. After a damaged length there, it would change bytes of a checked record.
             page[..begin].Clear();
             RawLog.ReadPage(device.PathAt(address), address + begin, page[begin..end], layout, loaded);
         }
 
-        // FasterKV keeps only the last pages in memory. All that could fit there are read with their values, and checked.
-        long lastPages = 1L << layout.MemoryBits;
-        long wholeFrom = Math.Max(from.Begin, (from.End - lastPages) >> layout.PageBits << layout.PageBits);
         var store = new FasterKV<RevisionKey, SpanByte>(new FasterKVSettings<RevisionKey, SpanByte>
         {
             IndexSize = IndexBytesFor(from.Records, Math.Max(layout.IndexBytes, from.IndexBytes)),
@@ -44,7 +50,7 @@ internal static class FasterRecovery
         });
         try
         {
-            device.BeginRecovery(from.End, wholeFrom, CheckLoadedPage);
+            device.BeginRecovery(from.End, wholeFrom, OnLoadedPage);
             if (from.End > CheckpointRange.FirstAddress)
             {
                 store.Recover(default, SingleCheckpointManager.Token, undoNextVersion: false);

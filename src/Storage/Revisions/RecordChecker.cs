@@ -5,7 +5,8 @@ namespace WebEtcd.Storage.Revisions;
 /// <summary>
 /// Checks records that come from a log file. The rule of the store: no byte from the disk is used before its checksum was checked.
 /// <list type="bullet">
-/// <item>A read checks each record that it takes from the disk, and each record with several parts (<see cref="ReadTarget"/>).</item>
+/// <item>A read checks each record that it takes from the disk, and each record with several parts (<see cref="ReadTarget"/>,
+/// <see cref="AddressedReader"/>).</item>
 /// <item>
 /// A read trusts the other records in FasterKV's memory. So these are checked on both ways from the disk into that memory: when a store is opened
 /// (<see cref="FasterRecovery"/>), and when a compaction moves them (<see cref="CompactionRule"/>).

@@ -30,7 +30,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private readonly Lock _creationGate = new();
     private volatile FailureLatch _latch;
     private volatile ArrivingFiles? _arriving;
-    private volatile Action<long, Span<byte>>? _checkLoadedPage;
+    private volatile Action<long, Span<byte>>? _onLoadedPage;
     private long _readLimit = long.MaxValue;
     private long _outlinedUntil;
     private (int Segment, Outline? Outline) _lastOutline = (-1, null);
@@ -71,17 +71,17 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// Called before FasterKV recovers a checkpoint. All bytes after the checkpoint's end read as zeros, so that no later record is found. Pages before
     /// <paramref name="wholeFrom"/> are read from outlines, where these exist: FasterKV must neither keep such pages in memory nor write them.
     /// </summary>
-    /// <param name="checkLoadedPage">Gets the address and the bytes of each later page before FasterKV does. An exception ends the recovery.</param>
-    internal void BeginRecovery(long endAddress, long wholeFrom, Action<long, Span<byte>> checkLoadedPage)
+    /// <param name="onLoadedPage">Gets the address and the bytes of each page before FasterKV does. An exception ends the recovery.</param>
+    internal void BeginRecovery(long endAddress, long wholeFrom, Action<long, Span<byte>> onLoadedPage)
     {
-        _checkLoadedPage = checkLoadedPage;
+        _onLoadedPage = onLoadedPage;
         Volatile.Write(ref _readLimit, endAddress);
         Volatile.Write(ref _outlinedUntil, wholeFrom);
     }
 
     internal void EndRecovery(CheckpointRange range)
     {
-        _checkLoadedPage = null;
+        _onLoadedPage = null;
         Volatile.Write(ref _readLimit, long.MaxValue);
         Volatile.Write(ref _outlinedUntil, 0);
         _lastOutline = (-1, null);
@@ -171,11 +171,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
         var target = new Span<byte>((void*)destinationAddress, (int)readLength);
         Read(address, target);
-        if (_checkLoadedPage is { } check && address + readLength > Volatile.Read(ref _outlinedUntil))
-        {
-            check(address, target);
-        }
-
+        _onLoadedPage?.Invoke(address, target);
         callback(0, readLength, context);
     }
 

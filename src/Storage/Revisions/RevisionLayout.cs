@@ -17,6 +17,9 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
     /// <summary>Scans up to this length enter the page cache when they are repeated: a quarter of the memory of the machine or container. Longer ones would evict their own start.</summary>
     internal long RepeatedScanBytes { get; init; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
 
+    /// <inheritdoc cref="StorageOptions.AddressCacheBytes"/>
+    internal long AddressCacheBytes { get; init; } = long.MaxValue;
+
     /// <summary>A compaction frees the log in steps of this size.</summary>
     internal long CompactionStepBytes => 4L << PageBits;
 
@@ -28,7 +31,10 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
             storedBits?.SegmentBits ?? Math.Clamp(BitOperations.Log2((ulong)Math.Max(options.RevisionSegmentBytes, 1)), pageBits, 40),
             Math.Clamp(BitOperations.Log2((ulong)Math.Max(options.RevisionMemoryBytes, 1)), pageBits + 2, 40),
             options.RevisionIndexBytes,
-            options.LogBytesPerOutlineByte);
+            options.LogBytesPerOutlineByte)
+        {
+            AddressCacheBytes = options.AddressCacheBytes,
+        };
     }
 
     /// <summary>The first address after the page of an address.</summary>

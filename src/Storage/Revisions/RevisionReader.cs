@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using FASTER.core;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using Session = FASTER.core.ClientSession<
     WebEtcd.Storage.Revisions.RevisionKey,
@@ -12,7 +13,7 @@ using Session = FASTER.core.ClientSession<
 namespace WebEtcd.Storage.Revisions;
 
 /// <summary>Reads records by revision, on any thread. Each read uses a session from a pool.</summary>
-internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader neighbours) : IDisposable
+internal sealed class RevisionReader(Func<Session> newSession, AddressedReader addressed, NeighbourReader neighbours) : IDisposable
 {
     private readonly ConcurrentStack<Session> _sessions = new();
 
@@ -59,6 +60,7 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
         Session session = RentSession();
         var target = new ReadTarget { Visitor = visitor };
         UnsafeContext<RevisionKey, SpanByte, SpanByte, ReadTarget, Empty, RevisionFunctions> context = session.UnsafeContext;
+        byte[] buffer = BufferPool.OfProcess.Rent(AddressCache.MaxRecordBytes);
         int visited = 0;
 
         // Enter FasterKV's epoch only once for all records.
@@ -70,7 +72,13 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
                 target.Clear();
                 target.Revision = revisions[visited];
                 var key = RevisionKey.Of(revisions[visited], 0);
-                if (context.Read(ref key, ref target).IsPending)
+                if (addressed.TryFind(target.Revision, out RecordPlace place)
+                    && addressed.Read(target.Revision, place, buffer) is { IsEmpty: false } record)
+                {
+                    target.IsFromDisk = true;
+                    target.Receive(record, place.Address, isChecked: true);
+                }
+                else if (context.Read(ref key, ref target).IsPending)
                 {
                     target.IsFromDisk = true;
                     context.CompletePending(wait: true);
@@ -91,6 +99,7 @@ internal sealed class RevisionReader(Func<Session> newSession, NeighbourReader n
         finally
         {
             context.EndUnsafe();
+            BufferPool.OfProcess.Return(buffer);
         }
 
         _sessions.Push(session);
@@ -184,10 +193,11 @@ internal sealed class ReadTarget
         IsFromDisk = false;
     }
 
-    internal void Receive(ReadOnlySpan<byte> record, long address)
+    internal void Receive(ReadOnlySpan<byte> record, long address, bool isChecked = false)
     {
         (Address, LogBytes) = (address, LogRecord.SizeOf(record.Length));
-        if (Visitor is null || RevisionCodec.PartCount(record) > 1 || (IsFromDisk && !RevisionCodec.HasValidChecksum(Revision, record)))
+        bool mustCheck = IsFromDisk && !isChecked;
+        if (Visitor is null || RevisionCodec.PartCount(record) > 1 || (mustCheck && !RevisionCodec.HasValidChecksum(Revision, record)))
         {
             Bytes = record.ToArray();
             return;

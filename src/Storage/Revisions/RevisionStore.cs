@@ -33,6 +33,8 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     private readonly PauseInterrupt _interrupt = new();
     private volatile bool _isAppending;
     private readonly RevisionReader _reader;
+    private readonly AddressCache _addresses;
+    private readonly AddressedReader _addressed;
     private readonly ChecksumScan _checksums;
     private readonly LogCompactor _compactor;
     private byte[] _buffer = new byte[4096];
@@ -41,7 +43,13 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     private readonly long _openedEnd;
     private int _nextOutline;
 
-    private RevisionStore(FasterKV<RevisionKey, SpanByte> store, RevisionDevice device, RevisionLayout layout, FailureLatch latch, CheckpointRange opened)
+    private RevisionStore(
+        FasterKV<RevisionKey, SpanByte> store,
+        AddressCache addresses,
+        RevisionDevice device,
+        RevisionLayout layout,
+        FailureLatch latch,
+        CheckpointRange opened)
     {
         _openedEnd = opened.End;
         _nextOutline = (int)(opened.End >> layout.SegmentBits);
@@ -52,7 +60,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch = latch;
         _records = opened.Records;
         _writer = NewSession();
-        _reader = new RevisionReader(NewSession, new NeighbourReader(store.Log, device, layout));
+        _addresses = addresses;
+        _addressed = new AddressedReader(store.Log, device, addresses);
+        _reader = new RevisionReader(NewSession, _addressed, new NeighbourReader(store.Log, device, layout));
         _checksums = new ChecksumScan(device, layout, _space);
         _compactor = new LogCompactor(store.Log, device, layout, _space, _interrupt);
     }
@@ -89,7 +99,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
             }
 
             var loaded = new RecordChecker();
-            store = new RevisionStore(FasterRecovery.Open(device, layout, latch, from, loaded), device, layout, latch, from);
+            var addresses = new AddressCache(Math.Max(from.Records, layout.IndexBytes / HashBucketBytes), layout.AddressCacheBytes);
+            FasterKV<RevisionKey, SpanByte> recovered = FasterRecovery.Open(device, layout, latch, from, loaded, addresses);
+            store = new RevisionStore(recovered, addresses, device, layout, latch, from);
             store.Verify(loaded.Parted, latch.ThrowIfFailed);
             return store;
         }
@@ -165,7 +177,8 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         {
             // A compaction may move the record to the end of the log while it is being read at its old address.
             begin = _store.Log.BeginAddress;
-            bytes = _reader.Read(revision, out missedAddress);
+            missedAddress = 0;
+            bytes = _addressed.Read(revision) ?? _reader.Read(revision, out missedAddress);
         }
         while (begin != _store.Log.BeginAddress && (bytes is null || RevisionCodec.PartCount(bytes) > 1 || !RevisionCodec.HasValidChecksum(revision, bytes)));
 
@@ -419,12 +432,18 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _device.Dispose();
     }
 
-    private static void Write(Session session, RevisionKey key, ref SpanByte value)
+    /// <summary>Called under <see cref="_writeGate"/>.</summary>
+    private void Write(Session session, RevisionKey key, ref SpanByte value)
     {
-        if (session.Upsert(ref key, ref value).IsPending)
+        SpanByte input = default;
+        ReadTarget output = null!;
+        if (session.Upsert(ref key, ref input, ref value, ref output, out RecordMetadata written).IsPending)
         {
             session.CompletePending(wait: true);
         }
+
+        _addresses.GrowFor(RecordCount);
+        _addresses.Add(key, written.Address, LogRecord.SizeOf(value.Length));
     }
 
     private void FlushUntil(long address) => _store.Log.ShiftReadOnlyAddress(address, wait: true);
