@@ -120,7 +120,7 @@ public sealed class AddressCacheTests
     private RevisionStore Open(RevisionLayout layout, CheckpointRange? range) =>
         RevisionStore.Open(_disk, Directory, layout, new FailureLatch(_ => { }), range);
 
-    private sealed class ModRevisions : IKeyValueVisitor
+    internal sealed class ModRevisions : IKeyValueVisitor
     {
         public List<long> Mains { get; } = [];
 

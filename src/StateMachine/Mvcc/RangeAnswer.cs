@@ -194,11 +194,18 @@ public sealed class RangeAnswer : IDisposable
 
     private long MeasureBatch(RangeBatch batch)
     {
+        // Keys that were written in random order are scattered over the heap. In so short a loop, their cache misses overlap.
+        Span<int> keyBytes = stackalloc int[batch.Count];
+        for (int i = 0; i < keyBytes.Length; i++)
+        {
+            keyBytes[i] = batch[i].Key.Length;
+        }
+
         long bytes = 0;
         for (int i = 0; i < batch.Count; i++)
         {
             ref RangeHit hit = ref batch[i];
-            bytes += KeyValueWire.LengthBytes(_isKeysOnly ? BytesWithoutValue(hit) : hit.Revision.WireBytes(hit.Key.Length));
+            bytes += KeyValueWire.LengthBytes(_isKeysOnly ? BytesWithoutValue(hit) : hit.Revision.WireBytes(keyBytes[i]));
         }
 
         return bytes;

@@ -48,6 +48,8 @@ internal sealed class HoldingFile(IDiskFile inner, long maxHeldBytes) : IDiskFil
 
     public bool IsMissingInCache(long offset, int length) => _held.Length == 0 && inner.IsMissingInCache(offset, length);
 
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => _held.Length == 0 && inner.TryReadMany(reads, buffer);
+
     public bool TryReadUncached(long offset, Span<byte> buffer) => _held.Length == 0 && inner.TryReadUncached(offset, buffer);
 
     public void Write(long offset, ReadOnlySpan<byte> data)

@@ -55,6 +55,13 @@ public interface IDisk
     long FreeBytes(string path);
 }
 
+/// <summary>A range of a file, and its place in a buffer.</summary>
+public readonly record struct FileRead(long Offset, int Length, int BufferStart)
+{
+    /// <summary>The most ranges of one <see cref="IDiskFile.TryReadMany"/>.</summary>
+    public const int MaxCount = 256;
+}
+
 /// <summary>An open file. Calls are synchronous; reads and writes of different ranges may run in parallel.</summary>
 public interface IDiskFile : IDisposable
 {
@@ -74,6 +81,9 @@ public interface IDiskFile : IDisposable
     /// <see cref="Read"/>, which reports failures.
     /// </summary>
     bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
+    /// <summary>Reads several ranges at once. After false, call <see cref="Read"/> for each, which reports failures.</summary>
+    bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => false;
 
     /// <summary>Writes all bytes at an offset, and extends the file if necessary. The bytes are durable after <see cref="Sync"/>.</summary>
     void Write(long offset, ReadOnlySpan<byte> data);

@@ -97,6 +97,8 @@ internal sealed class LatchedDiskFile(IDiskFile inner, FailureLatch latch, Space
 
     public bool IsMissingInCache(long offset, int length) => inner.IsMissingInCache(offset, length);
 
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => inner.TryReadMany(reads, buffer);
+
     public bool TryReadUncached(long offset, Span<byte> buffer) => inner.TryReadUncached(offset, buffer);
 
     public void Write(long offset, ReadOnlySpan<byte> data)

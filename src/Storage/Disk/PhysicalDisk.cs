@@ -104,6 +104,8 @@ internal sealed class PhysicalDiskFile(string path, SafeFileHandle handle) : IDi
 
     public bool IsMissingInCache(long offset, int length) => LinuxDirectRead.IsMissingInCache(handle, offset, length);
 
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => LinuxBatchRead.TryRead(handle, reads, buffer);
+
     public bool TryReadUncached(long offset, Span<byte> buffer) => LinuxDirectRead.TryRead(handle, offset, buffer);
 
     public void Write(long offset, ReadOnlySpan<byte> data) => RandomAccess.Write(handle, data, offset);

@@ -106,6 +106,12 @@ internal sealed class WatchedDiskFile(IDiskFile inner, OpenWaits waits) : IDiskF
         return inner.IsMissingInCache(offset, length);
     }
 
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer)
+    {
+        using OpenWait wait = waits.Begin(Path);
+        return inner.TryReadMany(reads, buffer);
+    }
+
     public bool TryReadUncached(long offset, Span<byte> buffer)
     {
         using OpenWait wait = waits.Begin(Path);

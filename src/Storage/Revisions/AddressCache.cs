@@ -1,4 +1,5 @@
 using System.Numerics;
+using System.Runtime.Intrinsics.X86;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Storage.Revisions;
@@ -105,6 +106,19 @@ internal sealed class AddressCache
         }
 
         return default;
+    }
+
+    /// <summary>Lets the CPU load the bucket of a later <see cref="Find"/>.</summary>
+    internal unsafe void Prefetch(Revision revision)
+    {
+        if (Sse.IsSupported)
+        {
+            fixed (ulong* bucket = BucketOf(revision, out _))
+            {
+                Sse.Prefetch0(bucket);
+                Sse.Prefetch0(bucket + BucketEntries - 1);
+            }
+        }
     }
 
     /// <summary>Doubles the cache if it is too small for this many records, and its limit allows that.</summary>

@@ -14,7 +14,7 @@ internal sealed class ReadAhead
     private const int ChunkBytes = 64 * 1024;
 
     // The next record may come after the unused end of a page, or after records that are skipped.
-    private const int MaxGapBytes = 4096;
+    public const int MaxGapBytes = 4096;
 
     // Read ahead only after this many consecutive reads, so that random reads cost nothing.
     private const int MinSequentialReads = 3;

@@ -16,6 +16,9 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// <summary>Pages of a file that may wait in memory for space on the disk. Writes are refused meanwhile, so only a replay needs many.</summary>
     private const int MaxHeldPages = 64;
 
+    /// <summary>A batch takes two system calls, so it saves nothing for fewer records.</summary>
+    private const int MinBatchReads = 4;
+
     private static long s_lastStoreNumber;
 
     private readonly long _storeNumber = Interlocked.Increment(ref s_lastStoreNumber);
@@ -207,6 +210,34 @@ internal sealed class RevisionDevice : StorageDeviceBase
         target[read..].Clear();
     }
 
+    /// <summary>As <see cref="Read"/> for each place, with one batch for each file. Their bytes follow each other in the target.</summary>
+    internal void ReadMany(ReadOnlySpan<RecordPlace> places, Span<byte> target)
+    {
+        Span<FileRead> reads = stackalloc FileRead[places.Length];
+        Span<int> segments = stackalloc int[places.Length];
+        int count = 0;
+        int start = 0;
+        foreach (RecordPlace place in places)
+        {
+            if (place.Bytes > 0)
+            {
+                segments[count] = (int)(place.Address >> _layout.SegmentBits);
+                reads[count++] = new FileRead(_layout.OffsetInFile(place.Address), place.Bytes, start);
+                start += place.Bytes;
+            }
+        }
+
+        segments[..count].Sort(reads[..count]);
+        for (int first = 0, end = 1; end <= count; end++)
+        {
+            if (end == count || segments[end] != segments[first])
+            {
+                ReadMany(segments[first], reads[first..end], target);
+                first = end;
+            }
+        }
+    }
+
     /// <summary>Starts reading the pages that a scan needs for these bytes and the following ones; see <see cref="ScanPages"/>.</summary>
     /// <param name="headAddress">FasterKV's head: the log before it is on disk, and no longer changes.</param>
     internal void PrepareScan(long address, int bytes, long headAddress)
@@ -328,6 +359,19 @@ internal sealed class RevisionDevice : StorageDeviceBase
         if (_layout.PageEnd(address) <= headAddress && _files.TryGetValue((int)(address >> _layout.SegmentBits), out RevisionFile? file))
         {
             _scanPages.Prepare(file.File, address);
+        }
+    }
+
+    private void ReadMany(int segment, ReadOnlySpan<FileRead> reads, Span<byte> target)
+    {
+        if (reads.Length >= MinBatchReads && _files.TryGetValue(segment, out RevisionFile? file) && file.File.TryReadMany(reads, target))
+        {
+            return;
+        }
+
+        foreach (FileRead read in reads)
+        {
+            Read(((long)segment << _layout.SegmentBits) + read.Offset, target.Slice(read.BufferStart, read.Length));
         }
     }
 

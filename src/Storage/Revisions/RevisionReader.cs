@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using FASTER.core;
-using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
+using WebEtcd.Storage.Disk;
 using Session = FASTER.core.ClientSession<
     WebEtcd.Storage.Revisions.RevisionKey,
     FASTER.core.SpanByte,
@@ -60,7 +60,8 @@ internal sealed class RevisionReader(Func<Session> newSession, AddressedReader a
         Session session = RentSession();
         var target = new ReadTarget { Visitor = visitor };
         UnsafeContext<RevisionKey, SpanByte, SpanByte, ReadTarget, Empty, RevisionFunctions> context = session.UnsafeContext;
-        byte[] buffer = BufferPool.OfProcess.Rent(AddressCache.MaxRecordBytes);
+        Span<RecordPlace> places = stackalloc RecordPlace[Math.Min(revisions.Length, FileRead.MaxCount)];
+        var batch = new AddressedReader.Batch(addressed, revisions, places);
         int visited = 0;
 
         // Enter FasterKV's epoch only once for all records.
@@ -72,11 +73,10 @@ internal sealed class RevisionReader(Func<Session> newSession, AddressedReader a
                 target.Clear();
                 target.Revision = revisions[visited];
                 var key = RevisionKey.Of(revisions[visited], 0);
-                if (addressed.TryFind(target.Revision, out RecordPlace place)
-                    && addressed.Read(target.Revision, place, buffer) is { IsEmpty: false } record)
+                if (batch.Read(visited, out long address) is { IsEmpty: false } record)
                 {
                     target.IsFromDisk = true;
-                    target.Receive(record, place.Address, isChecked: true);
+                    target.Receive(record, address, isChecked: true);
                 }
                 else if (context.Read(ref key, ref target).IsPending)
                 {
@@ -99,7 +99,7 @@ internal sealed class RevisionReader(Func<Session> newSession, AddressedReader a
         finally
         {
             context.EndUnsafe();
-            BufferPool.OfProcess.Return(buffer);
+            batch.Dispose();
         }
 
         _sessions.Push(session);
