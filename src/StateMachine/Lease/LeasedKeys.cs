@@ -1,12 +1,16 @@
 using System.Runtime.InteropServices;
 using Google.Protobuf;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Lease;
 
 /// <summary>The keys of each lease. A key has at most one lease. Guarded by the lessor's lock.</summary>
 internal sealed class LeasedKeys
 {
+    private static readonly PrefixSort<ByteString> s_keySort =
+        new(static key => key, static (left, right) => left.Span.SequenceCompareTo(right.Span));
+
     private readonly Dictionary<ByteString, LeaseEntry> _leaseByKey = [];
 
     /// <summary>Names of the locks and elections to which the leased keys belong.</summary>
@@ -17,7 +21,7 @@ internal sealed class LeasedKeys
     public static ByteString[] SortedKeysOf(LeaseEntry lease)
     {
         ByteString[] keys = [.. lease.Keys];
-        KeySort.Sort(keys);
+        s_keySort.Sort(keys);
         return keys;
     }
 

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using WebEtcd.Shared.Protos;
 using Order = WebEtcd.Shared.Protos.RangeRequest.Types.SortOrder;
 using Target = WebEtcd.Shared.Protos.RangeRequest.Types.SortTarget;
@@ -66,7 +67,16 @@ internal sealed class RangeSelection
     public IEnumerable<(RangeHit Hit, KeyValue? Record)> InOrder()
     {
         List<Candidate> kept = _best is null ? _first : [.. _best.UnorderedItems.Select(static item => item.Element)];
-        kept.Sort(Compare);
+        if (_request.SortTarget == Target.Value)
+        {
+            var byValue = new PrefixSort<Candidate>(static item => item.Record!.Value, Compare, _request.SortOrder == Order.Descend);
+            byValue.Sort(CollectionsMarshal.AsSpan(kept));
+        }
+        else
+        {
+            kept.Sort(Compare);
+        }
+
         return kept.Select(static candidate => (candidate.Hit, candidate.Record));
     }
 

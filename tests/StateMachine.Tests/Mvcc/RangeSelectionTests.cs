@@ -58,6 +58,23 @@ public sealed class RangeSelectionTests
         Assert.InRange(_meter.Bytes, 200_000, 200_100);
     }
 
+    [Theory]
+    [InlineData(Order.Ascend)]
+    [InlineData(Order.Descend)]
+    public void Many_keys_are_sorted_by_value_and_equal_ones_by_key(Order order)
+    {
+        for (int i = 0; i < Keys; i += 3)
+        {
+            _machine.Put($"k{i:0000}", $"a long common prefix {i % 7}");
+        }
+
+        IEnumerable<KeyValue> all = Read(new RangeRequest()).Kvs;
+        IEnumerable<KeyValue> expected = order == Order.Ascend
+            ? all.OrderBy(pair => pair.Value.ToStringUtf8(), StringComparer.Ordinal)
+            : all.OrderByDescending(pair => pair.Value.ToStringUtf8(), StringComparer.Ordinal);
+        Assert.Equal(expected, Read(new RangeRequest { SortTarget = Target.Value, SortOrder = order }).Kvs);
+    }
+
     private RangeResponse Read(RangeRequest request)
     {
         request.Key = Bytes("k");

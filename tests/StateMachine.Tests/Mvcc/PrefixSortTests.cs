@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using WebEtcd.StateMachine.Lease;
 
-namespace WebEtcd.StateMachine.Tests.Lease;
+namespace WebEtcd.StateMachine.Tests.Mvcc;
 
 /// <summary>A revocation deletes keys in this order, so it must be the same in all releases.</summary>
-public sealed class KeySortTests
+public sealed class PrefixSortTests
 {
     [Fact]
     public void Keys_that_share_prefixes_or_end_with_zeros_are_in_byte_order()
@@ -21,8 +21,10 @@ public sealed class KeySortTests
 
             ByteString[] keys = [.. names.Select(name => ByteString.CopyFrom(name))];
             random.Shuffle(keys);
-            KeySort.Sort(keys);
-            IEnumerable<string> expected = names.Select(name => Convert.ToHexString(name)).Order(StringComparer.Ordinal);
+            var lease = new LeaseEntry(1, 1);
+            lease.Keys.UnionWith(keys);
+            keys = LeasedKeys.SortedKeysOf(lease);
+            IEnumerable<string> expected = names.Select(name => Convert.ToHexString(name)).Distinct().Order(StringComparer.Ordinal);
             Assert.True(expected.SequenceEqual(keys.Select(key => Convert.ToHexString(key.Span))), $"seed {seed}");
         }
     }
