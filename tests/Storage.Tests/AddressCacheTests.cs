@@ -69,7 +69,7 @@ public sealed class AddressCacheTests
     }
 
     [Theory]
-    [InlineData(long.MaxValue, 1 << 18, 0.9)]
+    [InlineData(long.MaxValue, 1 << 18, 0.98)]
     [InlineData(100_000, 1 << 16, 0.4)]
     public void The_cache_grows_within_its_limit_also_where_its_addresses_wrap(long maxBytes, long sizeBytes, double foundShare)
     {

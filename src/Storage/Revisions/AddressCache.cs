@@ -23,11 +23,11 @@ internal sealed class AddressCache
     private const ulong AddressMask = ulong.MaxValue >> AddressShift;
     private const int UnitBytes = 8;
 
-    private const int BucketEntries = 8;
+    private const int BucketEntries = 16;
     private const int BucketBytes = BucketEntries * sizeof(ulong);
 
-    /// <summary>At this load, about one record in twenty finds its bucket full.</summary>
-    private const int MaxRecordsPerBucket = 6;
+    /// <summary>At this load, about one record in 200 finds its bucket full.</summary>
+    private const int MaxRecordsPerBucket = 10;
 
     /// <summary>Each doubling uses a bit of the tag to choose the bucket. The other bits must tell its entries apart.</summary>
     private const int MaxDoublings = 10;
@@ -116,7 +116,7 @@ internal sealed class AddressCache
             fixed (ulong* bucket = BucketOf(revision, out _))
             {
                 Sse.Prefetch0(bucket);
-                Sse.Prefetch0(bucket + BucketEntries - 1);
+                Sse.Prefetch0(bucket + (BucketEntries / 2));
             }
         }
     }

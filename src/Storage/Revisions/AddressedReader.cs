@@ -11,7 +11,9 @@ namespace WebEtcd.Storage.Revisions;
 /// </summary>
 internal sealed class AddressedReader(LogAccessor<RevisionKey, SpanByte> log, RevisionDevice device, AddressCache cache)
 {
-    private const int MaxBatchBytes = 128 << 10;
+    /// <summary>A piece of a large range, with the headers of its records.</summary>
+    private const int MaxBatchBytes = 160 << 10;
+
     private const int PrefetchedRecords = 8;
 
     /// <summary>Returns a copy of the checked record; null if the caller must ask FasterKV.</summary>
