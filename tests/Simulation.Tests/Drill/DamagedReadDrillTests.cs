@@ -161,6 +161,7 @@ public sealed class DamagedReadDrillTests
         if (course is Course.Compaction or Course.CompactionAndStart)
         {
             long sizeBytes = store.Storage.Revisions.SizeBytes;
+            store.Machine.Kv.RequestPurge();
             Assert.True(store.Machine.Kv.CompactPhysically(static () => false));
             Assert.True(store.Storage.Revisions.SizeBytes > sizeBytes, "the compaction has moved no record");
         }
