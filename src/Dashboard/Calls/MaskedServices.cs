@@ -32,7 +32,9 @@ internal sealed class MaskedChangeLogService(IChangeLogService inner, Masks mask
 
     public async ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
     {
-        ChangeListPage page = await inner.ListAsync(query, context);
+        // One more hit shows whether a next page exists, without a second pass.
+        int limit = query is { Origin.Note: not null, Limit: > 0 and < ChangesQuery.MaxLimit } ? query.Limit + 1 : query.Limit;
+        ChangeListPage page = await inner.ListAsync(query with { Limit = limit }, context);
         if (query.Origin.Note is null)
         {
             return page with { Changes = [.. page.Changes.Select(Mask)] };

@@ -6,8 +6,8 @@ namespace WebEtcd.Shared.Services;
 public interface IChangeLogService
 {
     /// <summary>
-    /// Lists changes that are not compacted, newest first, of the keys that the caller may read. A page can have fewer changes than requested although more
-    /// follow.
+    /// Lists changes that are not compacted, newest first, of the keys that the caller may read. Each call passes the keys once.
+    /// During a compaction, a page can have fewer changes than requested although more follow.
     /// </summary>
     /// <exception cref="Errors.EtcdException">The caller may read no key below the prefix.</exception>
     ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context);
@@ -24,7 +24,7 @@ public interface IChangeLogService
 /// <param name="Limit">Maximum number of changes on the page, 1 to <see cref="MaxLimit"/>.</param>
 public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
 {
-    /// <summary>The most changes of a page, and the most that it examines if it filters by origin or kind.</summary>
+    /// <summary>The most changes of a page.</summary>
     public const int MaxLimit = 100_000;
 
     /// <summary>True if <see cref="Prefix"/> is a whole key.</summary>

@@ -6,7 +6,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
-/// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It reads the key index, skips leaves without a recent enough
+/// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It reads the key index once, skips leaves without a recent enough
 /// change, and releases the lock between leaves.
 /// </summary>
 internal sealed class ChangeLister(MvccStore store)
@@ -23,16 +23,18 @@ internal sealed class ChangeLister(MvccStore store)
 
         long current = store.CurrentRevision;
         (long first, long last) = FindRevisionRange(query, current);
-        bool selectsAll = query is { Origin.IsNone: true, Kind: null, ExcludesDeletes: false };
-        var newest = new NewestChanges(selectsAll ? query.Limit + 1 : MaxLimit, query.Before ?? new ChangePlace(last + 1, 0), first, last);
+        var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last);
+        var selector = new ChangeSelector(store, query, newest);
         long compacted = Math.Max(0, store.CompactedRevision);
         foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? KeysOf(query)).Intervals)
         {
             ReadOnlyMemory<byte> firstKey = begin.Span.SequenceCompareTo(query.FirstKey.Span) < 0 ? query.FirstKey : begin;
-            compacted = Math.Max(compacted, Collect(firstKey.ToArray(), EarlierEnd(end, query.EndKey), query.Contains, newest));
+            compacted = Math.Max(compacted, Collect(firstKey.ToArray(), EarlierEnd(end, query.EndKey), query.Contains, selector));
         }
 
-        return SelectChanges(query, newest, new ChangeListPage([], null, compacted, current));
+        List<FoundChange> found = selector.Finish();
+        ChangePlace? next = found.Count > query.Limit ? found[query.Limit - 1].Place : null;
+        return new ChangeListPage(Describe(found.Take(query.Limit), query.Origin), next, compacted, current);
     }
 
     private static ReadOnlyMemory<byte>? EarlierEnd(ReadOnlyMemory<byte>? end, ReadOnlyMemory<byte> endKey) =>
@@ -45,40 +47,21 @@ internal sealed class ChangeLister(MvccStore store)
         return (Math.Max(1, first), query.UntilMs is { } until ? Math.Min(last, store.Origins.RevisionAt(until)) : last);
     }
 
-    private ChangeListPage SelectChanges(ChangesQuery query, NewestChanges newest, ChangeListPage page)
+    private List<RecordedChange> Describe(IEnumerable<FoundChange> found, OriginFilter filter)
     {
         var origins = new OriginCursor(store.Origins);
-        List<FoundChange> found = newest.SortNewestFirst();
-        var selected = new List<RecordedChange>(Math.Min(query.Limit, found.Count));
-        for (int i = 0; i < found.Count; i++)
+        List<RecordedChange> changes = [];
+        foreach (FoundChange change in found)
         {
-            if (selected.Count == query.Limit)
+            // A compaction during the pass may have removed the origin that matched.
+            ChangeOrigin? origin = origins.Find(change.Place.Revision);
+            if (filter.Fits(origin))
             {
-                return page with { Changes = selected, Next = selected[^1].Place };
-            }
-
-            ChangeOrigin? origin = origins.Find(found[i].Place.Revision);
-            if (!query.Origin.Fits(origin))
-            {
-                continue;
-            }
-
-            ChangeKind kind = found[i].Kind ?? ReadKind(found[i]);
-            if ((query.Kind is null || query.Kind == kind) && !(query.ExcludesDeletes && kind == ChangeKind.Deleted))
-            {
-                selected.Add(new RecordedChange(found[i].Key, found[i].Place, kind, origin));
+                changes.Add(new RecordedChange(change.Key, change.Place, change.ReadKind(store), origin));
             }
         }
 
-        return page with { Changes = selected, Next = newest.HasMore ? found[^1].Place : null };
-    }
-
-    /// <summary>Reads from its record whether the oldest kept change of a key created it.</summary>
-    private ChangeKind ReadKind(in FoundChange change)
-    {
-        long revision = change.Place.Revision;
-        long? created = store.ReadAt(UnsafeByteOperations.UnsafeWrap(change.Key), Math.Max(revision, store.CompactedRevision))?.CreateRevision;
-        return created == revision ? ChangeKind.Created : ChangeKind.Updated;
+        return changes;
     }
 
     private static IntervalSet KeysOf(ChangesQuery query)
@@ -89,12 +72,13 @@ internal sealed class ChangeLister(MvccStore store)
     }
 
     /// <summary>Adds the matching changes of the keys from <paramref name="begin"/> to before <paramref name="end"/>. Returns the latest compacted revision; older changes are incomplete.</summary>
-    private long Collect(byte[] begin, ReadOnlyMemory<byte>? end, ReadOnlyMemory<byte> contains, NewestChanges newest)
+    private long Collect(byte[] begin, ReadOnlyMemory<byte>? end, ReadOnlyMemory<byte> contains, ChangeSelector selector)
     {
         byte[]? cursor = begin;
         long compacted = 0;
         while (cursor is not null)
         {
+            selector.LimitUndecided();
             using (store.Gate.Enter())
             {
                 compacted = Math.Max(0, store.CompactedRevision);
@@ -107,9 +91,9 @@ internal sealed class ChangeLister(MvccStore store)
                         return compacted;
                     }
 
-                    if (leaf.NewestRevision >= newest.FirstRevision && key.AsSpan().IndexOf(contains.Span) >= 0)
+                    if (leaf.NewestRevision >= selector.FirstRevision && key.AsSpan().IndexOf(contains.Span) >= 0)
                     {
-                        CollectFromKey(key, leaf.States[slot], compacted, newest);
+                        CollectFromKey(key, leaf.States[slot], compacted, selector);
                     }
                 }
             }
@@ -118,13 +102,13 @@ internal sealed class ChangeLister(MvccStore store)
         return compacted;
     }
 
-    private static void CollectFromKey(byte[] key, in KeyState state, long compacted, NewestChanges newest)
+    private static void CollectFromKey(byte[] key, in KeyState state, long compacted, ChangeSelector selector)
     {
         int pastCount = state.Past.Count;
         for (int i = pastCount; i >= 0; i--)
         {
             KeptRevision change = i == pastCount ? state.Newest : state.Past[i];
-            if (change.Main < newest.FirstRevision)
+            if (change.Main < selector.FirstRevision)
             {
                 return;
             }
@@ -136,11 +120,7 @@ internal sealed class ChangeLister(MvccStore store)
                 return;
             }
 
-            if (newest.IsNeeded(change.Main, change.Sub))
-            {
-                newest.Add(new FoundChange(key, new ChangePlace(change.Main, change.Sub), KindOf(state, i, change, compacted)));
-            }
-
+            selector.Offer(new FoundChange(key, new ChangePlace(change.Main, change.Sub), KindOf(state, i, change, compacted)));
             if (isOldest)
             {
                 return;
@@ -176,7 +156,7 @@ internal sealed class ChangeLister(MvccStore store)
 /// <param name="before">Only changes before this place are collected.</param>
 internal sealed class NewestChanges(int capacity, ChangePlace before, long firstRevision, long lastRevision)
 {
-    private static readonly Comparison<FoundChange> NewestFirst = static (left, right) => right.Place.CompareTo(left.Place);
+    public static readonly Comparison<FoundChange> NewestFirst = static (left, right) => right.Place.CompareTo(left.Place);
 
     private readonly List<FoundChange> _found = [];
     private ChangePlace _lowestPlace = new(firstRevision, -1);
@@ -184,14 +164,7 @@ internal sealed class NewestChanges(int capacity, ChangePlace before, long first
     /// <summary>Changes before this revision are not needed. Increases when newer changes are added.</summary>
     public long FirstRevision => _lowestPlace.Revision;
 
-    /// <summary>True if there were more changes than the capacity.</summary>
-    public bool HasMore { get; private set; }
-
-    public bool IsNeeded(long revision, int ordinal)
-    {
-        var place = new ChangePlace(revision, ordinal);
-        return revision <= lastRevision && place < before && place > _lowestPlace;
-    }
+    public bool IsNeeded(ChangePlace place) => place.Revision <= lastRevision && place < before && place > _lowestPlace;
 
     public void Add(in FoundChange change)
     {
@@ -216,11 +189,24 @@ internal sealed class NewestChanges(int capacity, ChangePlace before, long first
         {
             _found.RemoveRange(capacity, _found.Count - capacity);
             _lowestPlace = _found[^1].Place;
-            HasMore = true;
         }
     }
 }
 
 /// <summary>A change found in the key index.</summary>
 /// <param name="Kind">Null if only the record of the change tells it.</param>
-internal readonly record struct FoundChange(byte[] Key, ChangePlace Place, ChangeKind? Kind);
+internal readonly record struct FoundChange(byte[] Key, ChangePlace Place, ChangeKind? Kind)
+{
+    /// <summary>May read the record from the disk, so do not hold the store's lock.</summary>
+    public ChangeKind ReadKind(MvccStore store)
+    {
+        if (Kind is { } known)
+        {
+            return known;
+        }
+
+        long readable = Math.Max(Place.Revision, store.CompactedRevision);
+        long? created = store.ReadAt(UnsafeByteOperations.UnsafeWrap(Key), readable)?.CreateRevision;
+        return created == Place.Revision ? ChangeKind.Created : ChangeKind.Updated;
+    }
+}

@@ -53,6 +53,49 @@ public sealed class ChangeListerTests
         _machine.Compact(6);
         _machine.CompactPhysically();
         Assert.Equal(expected, Texts(List(new ChangesQuery(default, 20))));
+        foreach (ChangeKind kind in Enum.GetValues<ChangeKind>())
+        {
+            IEnumerable<string> ofKind = expected.Where(text => text.Split(' ')[1] == ChangeWords.Of(kind));
+            Assert.Equal(ofKind, Texts(List(new ChangesQuery(default, 20) { Kind = kind })));
+        }
+    }
+
+    [Fact]
+    public void One_call_finds_a_match_behind_more_changes_than_the_largest_page()
+    {
+        Put("gone", 1, "ann");
+        _machine.Delete("gone");
+        for (int i = 0; i <= ChangesQuery.MaxLimit; i++)
+        {
+            Put($"k{i % 1000}", 2, "bob");
+        }
+
+        ChangesQuery one = new(default, 1);
+        Assert.Equal(["3.0 delete gone"], Texts(List(one with { Kind = ChangeKind.Deleted })));
+        Assert.Equal(["2.0 create gone"], Texts(List(one with { Origin = new OriginFilter("ann") })));
+        ChangeListPage none = _machine.Machine.Browser.ListChanges(one with { Origin = new OriginFilter("eve") });
+        Assert.Empty(none.Changes);
+        Assert.Null(none.Next);
+    }
+
+    [Fact]
+    public void Kinds_that_only_records_show_are_filtered_in_several_batches()
+    {
+        const int Keys = 20_000;
+        _machine.Put("k00000");
+        for (int i = 0; i < Keys; i++)
+        {
+            _machine.Put($"k{i:D5}");
+        }
+
+        _machine.Compact(_machine.Revision);
+        _machine.CompactPhysically();
+        _machine.Delete("k", "l");
+
+        ChangesQuery all = new(default, ChangesQuery.MaxLimit);
+        Assert.Equal(["3.0 update k00000"], Texts(List(all with { Kind = ChangeKind.Updated })));
+        Assert.Equal(Keys - 1, List(all with { Kind = ChangeKind.Created }).Count);
+        Assert.Equal(["20002.0 create k19999"], Texts(List(all with { Kind = ChangeKind.Created, Limit = 1 })));
     }
 
     [Fact]
@@ -73,7 +116,7 @@ public sealed class ChangeListerTests
             do
             {
                 page = _machine.Machine.Browser.ListChanges(query);
-                Assert.True(page.Changes.Count <= query.Limit);
+                Assert.InRange(page.Changes.Count, page.Next is null ? 0 : query.Limit, query.Limit);
                 found.AddRange(page.Changes);
                 query = query with { Before = page.Next };
             }
@@ -124,7 +167,7 @@ public sealed class ChangeListerTests
             FromRevision = random.Next(2) == 0 ? from : 0,
             ToRevision = random.Next(2) == 0 ? from + random.Next(1000) : 0,
             Origin = random.Next(3) switch { 0 => OriginFilter.None, 1 => new OriginFilter("user1"), _ => new OriginFilter(Way: ChangeSource.Rest) },
-            Kind = random.Next(3) == 0 ? ChangeKind.Deleted : null,
+            Kind = random.Next(6) switch { 0 => ChangeKind.Deleted, 1 => ChangeKind.Created, 2 => ChangeKind.Updated, _ => null },
             Contains = random.Next(3) == 0 ? "7"u8.ToArray() : default(ReadOnlyMemory<byte>),
             ExcludesDeletes = random.Next(4) == 0,
             FirstKey = random.Next(4) == 0 ? "k/72"u8.ToArray() : default(ReadOnlyMemory<byte>),

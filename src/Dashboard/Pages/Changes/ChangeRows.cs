@@ -8,7 +8,7 @@ namespace WebEtcd.Dashboard.Pages.Changes;
 /// <param name="foldsRuns">False to list the changes of runs like all others.</param>
 internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
 {
-    private const int ChangesPerRequest = 1000;
+    private const int MinChangesPerRequest = 1000;
 
     // After this many changes the page takes no more rows, and only completes its runs.
     private const int MaxListedChanges = 10_000;
@@ -68,7 +68,9 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
                 return first with { Changes = listed, Next = nextPage ?? page.Next };
             }
 
-            page = await changes.ListAsync(query with { Before = next, Limit = ChangesPerRequest }, call);
+            // Each request passes all keys, so a long run is read in growing steps.
+            int limit = Math.Min(Math.Max(MinChangesPerRequest, 8 * readCount), MaxReadChanges - readCount);
+            page = await changes.ListAsync(query with { Before = next, Limit = limit }, call);
         }
     }
 

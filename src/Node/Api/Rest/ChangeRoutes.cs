@@ -63,17 +63,9 @@ internal sealed class ChangeRoutes(
             return;
         }
 
-        List<RecordedChange> foundChanges = [];
-        ChangeListPage page;
-        do
-        {
-            page = await changes.ListAsync(query with { Limit = query.Limit - foundChanges.Count }, call.Context);
-            foundChanges.AddRange(page.Changes);
-            query = query with { Before = page.Next };
-        }
-        while (page.Next is not null && foundChanges.Count < query.Limit);
+        ChangeListPage page = await changes.ListAsync(query, call.Context);
         string? next = page.Next is { } place ? ChangeParameters.TextOf(place) : null;
-        await JsonResponse.WriteAsync(call.Http, new ChangeListBody(page.Revision, foundChanges.Select(static change => new ChangeBody(change)), next));
+        await JsonResponse.WriteAsync(call.Http, new ChangeListBody(page.Revision, page.Changes.Select(static change => new ChangeBody(change)), next));
     }
 
     private async Task FollowAsync(RestCall call, ChangesQuery query)

@@ -9,22 +9,12 @@ namespace WebEtcd.Node.Services.Browsing;
 /// <summary>Changes with their time and author, from the key index and the recorded origins of this member.</summary>
 internal sealed class ChangeLogService(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer) : IndexReadService(reader, reads, authorizer), IChangeLogService
 {
-    public async ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
-    {
-        while (true)
-        {
-            ChangeListPage page = await ReadPartsAsync(
-                query, context, query.Prefix, query.IsSingleKey, static (browser, arguments) => browser.ListChanges(arguments.Query, arguments.Readable));
-            if (page.Changes.Count > 0 || page.Next is null)
-            {
-                return page;
-            }
-
-            // Many changes were read, but none matched. Continue with a new call, so that other requests can read in between.
-            context.Cancellation.ThrowIfCancellationRequested();
-            query = query with { Before = page.Next };
-        }
-    }
+    public ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context) => ReadPartsAsync(
+        query,
+        context,
+        query.Prefix,
+        query.IsSingleKey,
+        static (browser, arguments) => browser.ListChanges(arguments.Query, arguments.Readable));
 
     public ChangeOrigin? OriginOf(long revision) => Reader.Browse(revision, static (browser, revision) => browser.OriginOf(revision));
 
