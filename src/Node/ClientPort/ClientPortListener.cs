@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Connections;
 using WebEtcd.Node.Clients;
+using WebEtcd.Node.Logs;
 
 namespace WebEtcd.Node.ClientPort;
 
@@ -19,6 +20,7 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
     private readonly Channel<ConnectionContext> _http2 = NewConnectionQueue();
     private readonly PendingConnections _pending = new(options.MaxPendingConnections, options.FirstBytesTimeout, time);
     private readonly SemaphoreSlim _startStopLock = new(1, 1);
+    private readonly LogSummary _tlsAttempts = new("TLS connections to an address without TLS", LogLevel.Information, logger, time);
     private IConnectionListener? _socket;
     private ITimer? _expiryTimer;
     private Task _acceptLoop = Task.CompletedTask;
@@ -169,7 +171,8 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
 
         if (protocol == ClientProtocol.Tls)
         {
-            ClientPortLog.TlsOnClearPort(logger, Address, connection.RemoteEndPoint);
+            LogLevel level = _tlsAttempts.Count();
+            ClientPortLog.TlsOnClearPort(logger, level, Address, connection.RemoteEndPoint);
         }
 
         await connection.DisposeAsync();

@@ -11,8 +11,8 @@ internal static partial class ClientPortLog
     [LoggerMessage(2, LogLevel.Debug, "connection from {Peer} ended before its first bytes: {Reason}")]
     public static partial void GoneBeforeFirstBytes(ILogger logger, EndPoint? peer, string reason);
 
-    [LoggerMessage(3, LogLevel.Information, "client {Peer} uses TLS on the address {Address}, which has no TLS; connection closed")]
-    public static partial void TlsOnClearPort(ILogger logger, EndPoint address, EndPoint? peer);
+    [LoggerMessage(EventId = 3, Message = "client {Peer} uses TLS on the address {Address}, which has no TLS; connection closed")]
+    public static partial void TlsOnClearPort(ILogger logger, LogLevel level, EndPoint address, EndPoint? peer);
 
     [LoggerMessage(4, LogLevel.Information, StartTemplates.FileLimit)]
     public static partial void Limits(ILogger logger, int files, int clients);

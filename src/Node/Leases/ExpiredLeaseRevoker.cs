@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Logs;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Services;
 using WebEtcd.Raft;
@@ -27,6 +28,8 @@ internal sealed partial class ExpiredLeaseRevoker(
 
     // etcd's rate: at most 1000 leases a second.
     private const int MaxLeasesPerRound = 500;
+
+    private readonly LogSummary _failures = new("failed revocations of expired leases", LogLevel.Warning, logger, clock.Time);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -62,7 +65,8 @@ internal sealed partial class ExpiredLeaseRevoker(
                 }
                 else if (error != EtcdErrors.LeaseNotFound && error != EtcdErrors.NotLeader)
                 {
-                    NotRevoked(id, error.Message);
+                    LogLevel level = _failures.Count();
+                    NotRevoked(level, id, error.Message);
                 }
             }
         }
@@ -89,8 +93,8 @@ internal sealed partial class ExpiredLeaseRevoker(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Lease {LeaseId:x} has expired but could not be revoked: {Reason}")]
-    private partial void NotRevoked(long leaseId, string reason);
+    [LoggerMessage(Message = "Lease {LeaseId:x} has expired but could not be revoked: {Reason}")]
+    private partial void NotRevoked(LogLevel level, long leaseId, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Count} expired leases are not revoked yet, as leadership could not be confirmed: {Reason}")]
     private partial void NotConfirmed(int count, string reason);

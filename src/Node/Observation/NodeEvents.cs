@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Logs;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Storage;
 
@@ -9,6 +10,9 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     : IStorageObserver, IEventSink
 {
     private const int RingSize = 500;
+
+    private readonly LogSummary _expiries = new("expired leases", LogLevel.Information, logger, time);
+    private readonly LogSummary _slowSyncs = new("slow syncs of the WAL", LogLevel.Information, logger, time);
 
     public EventRing Ring { get; } = new(RingSize);
 
@@ -26,18 +30,14 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     {
         DateTimeOffset now = time.GetUtcNow();
         Ring.Add(sequence => draft with { Sequence = sequence, MemberId = memberId, At = now, Epoch = Epoch });
-        if (draft.Kind is ClusterEventKind.QuotaNearlyFull or ClusterEventKind.DamageFound or ClusterEventKind.Resigned)
+        LogLevel level = draft.Kind switch
         {
-            LogWarningEvent(draft.Kind, draft.Text);
-        }
-        else if (IsVerbose(draft.Kind))
-        {
-            LogVerboseEvent(draft.Kind, draft.Text);
-        }
-        else
-        {
-            LogEvent(draft.Kind, draft.Text);
-        }
+            ClusterEventKind.QuotaNearlyFull or ClusterEventKind.DamageFound or ClusterEventKind.Resigned => LogLevel.Warning,
+            ClusterEventKind.LeaseExpired => _expiries.Count(),
+            ClusterEventKind.SlowSync => _slowSyncs.Count(),
+            _ => IsVerbose(draft.Kind) ? LogLevel.Debug : LogLevel.Information,
+        };
+        LogEvent(level, draft.Kind, draft.Text);
     }
 
     /// <summary>Returns the stop of a previous run that was killed.</summary>
@@ -69,14 +69,8 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     private static bool IsVerbose(ClusterEventKind kind) => kind is ClusterEventKind.VoteAsked or ClusterEventKind.GrantReceived
         or ClusterEventKind.RefusalReceived or ClusterEventKind.ProgressChanged;
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "{Kind}: {Text}")]
-    private partial void LogVerboseEvent(ClusterEventKind kind, string text);
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Kind}: {Text}")]
-    private partial void LogEvent(ClusterEventKind kind, string text);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Kind}: {Text}")]
-    private partial void LogWarningEvent(ClusterEventKind kind, string text);
+    [LoggerMessage(Message = "{Kind}: {Text}")]
+    private partial void LogEvent(LogLevel level, ClusterEventKind kind, string text);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "Storage has failed: {Reason}")]
     private partial void LogStorageFailure(string reason);
