@@ -56,7 +56,7 @@ internal sealed partial class RootLogin(
             }
         }
 
-        if (!await passwords.VerifyAsync(auth.State.FindUser(AuthState.Root), password, cancellationToken))
+        if (!await passwords.VerifyAsync(AuthState.Root, auth.State.FindUser(AuthState.Root), password, cancellationToken))
         {
             HasOtherPassword();
         }
@@ -93,7 +93,7 @@ internal sealed partial class RootLogin(
         {
             await users.UserAddAsync(new AuthUserAddRequest { Name = AuthState.Root, Password = password }, context);
         }
-        else if (!await passwords.VerifyAsync(root, password, context.Cancellation))
+        else if (!await passwords.VerifyAsync(AuthState.Root, root, password, context.Cancellation))
         {
             await users.UserChangePasswordAsync(new AuthUserChangePasswordRequest { Name = AuthState.Root, Password = password }, context);
         }

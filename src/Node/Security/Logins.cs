@@ -23,7 +23,7 @@ internal sealed class Logins(AuthStore auth, ReadIndexCoordinator reads, Passwor
             return false;
         }
 
-        bool isCorrect = await passwords.VerifyAsync(user, password, context.Cancellation);
+        bool isCorrect = await passwords.VerifyAsync(name, user, password, context.Cancellation);
 
         // Attempts that arrive together all pass the first check. Those beyond the limit must not learn their result.
         failures.Check(name, context);

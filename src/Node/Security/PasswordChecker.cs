@@ -22,6 +22,11 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
     private readonly SemaphoreSlim _slots = new(Math.Max(1, PoolThreads.Count / 2));
     private readonly ConcurrentDictionary<string, (byte[] Digest, long Since)> _verifiedPasswords = new(StringComparer.Ordinal);
     private readonly Lazy<string> _hashForUnknownUsers = new(() => PasswordHash.Of(RandomNumberGenerator.GetBytes(16), cost));
+    private readonly SharedChecks _checks = new();
+    private long _hashCount;
+
+    /// <summary>The number of hashes that calls have computed.</summary>
+    internal long HashCount => Interlocked.Read(ref _hashCount);
 
     /// <summary>Hashes a new password in the format of the log entry.</summary>
     /// <exception cref="EtcdException">The password is too long.</exception>
@@ -38,31 +43,31 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
     }
 
     /// <summary>Whether the password is correct. False if the user is unknown or has no password.</summary>
-    public async ValueTask<bool> VerifyAsync(User? user, string password, CancellationToken cancellation)
+    /// <param name="user">The user with this name; null if there is none.</param>
+    public async ValueTask<bool> VerifyAsync(string name, User? user, string password, CancellationToken cancellation)
     {
-        byte[] bytes = Encoding.UTF8.GetBytes(password);
-        string hash = user is null or { Options.NoPassword: true } ? "" : user.Password.ToStringUtf8();
-        if (user is null || !PasswordHash.IsValid(hash))
-        {
-            await RunAsync(() => PasswordHash.Verify(bytes, _hashForUnknownUsers.Value), cancellation);
-            return false;
-        }
-
-        string name = user.Name.ToStringUtf8();
+        string stored = user is null or { Options.NoPassword: true } ? "" : user.Password.ToStringUtf8();
+        bool hasPassword = PasswordHash.IsValid(stored);
+        string hash = hasPassword ? stored : "";
         byte[] digest = DigestOf(hash, password);
-        if (_verifiedPasswords.TryGetValue(name, out (byte[] Digest, long Since) cached)
-            && time.GetElapsedTime(cached.Since) < CacheDuration && CryptographicOperations.FixedTimeEquals(cached.Digest, digest))
+
+        // Wrong passwords and unknown users share hashes too. Otherwise the time of a burst would reveal which users exist.
+        return IsCached(name, digest) || await _checks.RunAsync(Convert.ToHexString(digest) + name, CheckAsync, cancellation);
+
+        // An equal check may have ended since the first look at the cache.
+        async Task<bool> CheckAsync() => IsCached(name, digest) || await RunAsync(Verify, cancellation);
+
+        bool Verify()
         {
+            bool fits = PasswordHash.Verify(Encoding.UTF8.GetBytes(password), hasPassword ? hash : _hashForUnknownUsers.Value);
+            if (!fits || !hasPassword)
+            {
+                return false;
+            }
+
+            _verifiedPasswords[name] = (digest, time.GetTimestamp());
             return true;
         }
-
-        bool isCorrect = await RunAsync(() => PasswordHash.Verify(bytes, hash), cancellation);
-        if (isCorrect)
-        {
-            _verifiedPasswords[name] = (digest, time.GetTimestamp());
-        }
-
-        return isCorrect;
     }
 
     /// <summary>Whether this is the password that was verified last for the user, however long ago.</summary>
@@ -72,6 +77,11 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
 
     public void Dispose() => _slots.Dispose();
 
+    private bool IsCached(string name, byte[] digest) =>
+        _verifiedPasswords.TryGetValue(name, out (byte[] Digest, long Since) cached)
+        && time.GetElapsedTime(cached.Since) < CacheDuration
+        && CryptographicOperations.FixedTimeEquals(cached.Digest, digest);
+
     private byte[] DigestOf(string hash, string password) => HMACSHA256.HashData(_digestKey, Encoding.UTF8.GetBytes(hash + "\n" + password));
 
     private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation)
@@ -79,6 +89,7 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
         await _slots.WaitAsync(cancellation);
         try
         {
+            Interlocked.Increment(ref _hashCount);
             return await Task.Run(work, cancellation);
         }
         finally

@@ -37,7 +37,7 @@ public sealed class PasswordTests
         using var checker = new PasswordChecker(4, TimeProvider.System);
         User one = await UserAsync(checker, password);
         Assert.StartsWith("$2a$04$", one.Password.ToStringUtf8(), StringComparison.Ordinal);
-        Assert.True(await checker.VerifyAsync(one, password, TestContext.Current.CancellationToken));
+        Assert.True(await checker.VerifyAsync("alice", one, password, TestContext.Current.CancellationToken));
         Assert.NotEqual(one.Password, (await UserAsync(checker, password)).Password);
     }
 
@@ -55,7 +55,7 @@ public sealed class PasswordTests
     public async Task An_invalid_hash_verifies_no_password(string hash)
     {
         using var checker = new PasswordChecker(4, TimeProvider.System);
-        Assert.False(await checker.VerifyAsync(UserWith(hash), "password", TestContext.Current.CancellationToken));
+        Assert.False(await checker.VerifyAsync("alice", UserWith(hash), "password", TestContext.Current.CancellationToken));
     }
 
     [Fact]
@@ -64,15 +64,49 @@ public sealed class PasswordTests
         using var checker = new PasswordChecker(4, TimeProvider.System);
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         User user = await UserAsync(checker, "one");
-        Assert.True(await checker.VerifyAsync(user, "one", cancellation));
-        Assert.True(await checker.VerifyAsync(user, "one", cancellation));
-        Assert.False(await checker.VerifyAsync(user, "two", cancellation));
+        Assert.True(await checker.VerifyAsync("alice", user, "one", cancellation));
+        Assert.True(await checker.VerifyAsync("alice", user, "one", cancellation));
+        Assert.False(await checker.VerifyAsync("alice", user, "two", cancellation));
         user = await UserAsync(checker, "two");
-        Assert.False(await checker.VerifyAsync(user, "one", cancellation));
-        Assert.True(await checker.VerifyAsync(user, "two", cancellation));
-        Assert.False(await checker.VerifyAsync(null, "two", cancellation));
+        Assert.False(await checker.VerifyAsync("alice", user, "one", cancellation));
+        Assert.True(await checker.VerifyAsync("alice", user, "two", cancellation));
+        Assert.False(await checker.VerifyAsync("alice", null, "two", cancellation));
         user.Options = new UserAddOptions { NoPassword = true };
-        Assert.False(await checker.VerifyAsync(user, "two", cancellation));
+        Assert.False(await checker.VerifyAsync("alice", user, "two", cancellation));
+    }
+
+    [Fact]
+    public async Task Simultaneous_logins_share_a_hash_only_with_the_same_name_and_password()
+    {
+        using var checker = new PasswordChecker(8, TimeProvider.System);
+        User user = UserWith(PasswordHash.Of("one"u8, 8));
+        Task<bool> VerifyAsync(string name, User? stored, string password) =>
+            checker.VerifyAsync(name, stored, password, TestContext.Current.CancellationToken).AsTask();
+
+        Task<bool>[] fleet = [.. Enumerable.Range(0, 30).Select(_ => VerifyAsync("alice", user, "one"))];
+        Task<bool>[] others = [VerifyAsync("alice", user, "two"), VerifyAsync("bob", null, "one"), VerifyAsync("eve", null, "one")];
+
+        Assert.DoesNotContain(false, await Task.WhenAll(fleet));
+        Assert.DoesNotContain(true, await Task.WhenAll(others));
+        Assert.Equal(1 + others.Length, checker.HashCount);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_waiting_caller_runs_its_own_check_only_if_the_first_is_cancelled(bool isCancelled)
+    {
+        var checks = new SharedChecks();
+        var check = new TaskCompletionSource<bool>();
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        _ = checks.RunAsync("key", () => check.Task, cancellation);
+        Task<bool> waiting = checks.RunAsync("key", () => Task.FromResult(true), cancellation);
+        await Assert.ThrowsAsync<TaskCanceledException>(() => checks.RunAsync("key", () => check.Task, new CancellationToken(true)));
+
+        Assert.True(isCancelled ? check.TrySetCanceled(cancellation) : check.TrySetResult(false));
+
+        Assert.Equal(isCancelled, await waiting);
+        Assert.True(await checks.RunAsync("key", () => Task.FromResult(true), cancellation));
     }
 
     [Fact]
@@ -115,9 +149,9 @@ public sealed class PasswordTests
     {
         using var checker = new PasswordChecker(4, TimeProvider.System);
         CancellationToken cancellation = TestContext.Current.CancellationToken;
-        Assert.True(await checker.VerifyAsync(UserWith(hash), password, cancellation));
-        Assert.False(await checker.VerifyAsync(UserWith(hash), "y" + password, cancellation));
-        Assert.False(await checker.VerifyAsync(UserWith(hash[..^1]), password, cancellation));
+        Assert.True(await checker.VerifyAsync("alice", UserWith(hash), password, cancellation));
+        Assert.False(await checker.VerifyAsync("alice", UserWith(hash), "y" + password, cancellation));
+        Assert.False(await checker.VerifyAsync("alice", UserWith(hash[..^1]), password, cancellation));
     }
 
     private static User UserWith(string hash) => new() { Name = ByteString.CopyFromUtf8("alice"), Password = ByteString.CopyFromUtf8(hash) };
