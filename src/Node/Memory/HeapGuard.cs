@@ -3,7 +3,7 @@ namespace WebEtcd.Node.Memory;
 /// <summary>
 /// Watches the memory of the whole process, and collects all garbage before the limit is reached. The runtime's own limit cannot do that.
 /// The runtime keeps free memory for small and for large objects apart, and fails an allocation although a third of the heap is free.
-/// It also returns garbage to the system when the node has become idle, with or without a limit. Used by one thread.
+/// It also returns garbage to the system when the node is idle or quiet, with or without a limit. Used by one thread.
 /// </summary>
 /// <param name="onFull">Called when a collection leaves too little room to go on.</param>
 internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull)
@@ -17,11 +17,22 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
     /// <summary>A node is idle when it has served no call for this long.</summary>
     private const int IdleMs = 5000;
 
-    /// <summary>Less growth is not worth a pause.</summary>
+    /// <summary>Less growth is not worth a pause. Nor is less than a quarter, since the pause grows with the heap.</summary>
     private const long IdleGrowthBytes = 6 << 20;
 
     /// <summary>In a larger process, the pause could delay a heartbeat or the next call noticeably.</summary>
     private const long MostIdleBytes = 256 << 20;
+
+    /// <summary>
+    /// A node is quiet when it has served at most <see cref="MostQuietCalls"/> in this time. Calls wait during a
+    /// collection, so the pauses must stay far below 1 % of the time.
+    /// </summary>
+    private const int QuietMs = 60_000;
+
+    private const int MostQuietCalls = 600;
+
+    /// <summary>The pause grows with the heap, while the young generation that it returns does not.</summary>
+    private const long MostQuietBytes = 96 << 20;
 
     private const int MinWaitMs = 2;
     private const int MaxWaitMs = 2000;
@@ -30,6 +41,8 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
     private long _markBytes;
     private long _calls;
     private long _idleMs;
+    private long _quietMs;
+    private long _callsBeforeQuiet;
     private long _leastBytes = long.MaxValue;
     private volatile Func<long>? _countCalls;
 
@@ -45,6 +58,7 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
         ShrinkIfIdle();
         int waitMs = CheckLimit();
         _idleMs += waitMs;
+        _quietMs += waitMs;
         return waitMs;
     }
 
@@ -53,16 +67,29 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
         long calls = CountCalls?.Invoke() ?? _calls + 1;
         _idleMs = calls == _calls ? _idleMs : 0;
         _calls = calls;
+        if (CountCalls is null || calls - _callsBeforeQuiet > MostQuietCalls)
+        {
+            RestartQuietTime();
+        }
+
         long usedBytes = heap.ProcessBytes;
         _leastBytes = Math.Min(_leastBytes, usedBytes);
-        if (_idleMs >= IdleMs && usedBytes >= _leastBytes + IdleGrowthBytes && usedBytes <= MostIdleBytes)
+        bool mayPause = (_idleMs >= IdleMs && usedBytes <= MostIdleBytes) || (_quietMs >= QuietMs && usedBytes <= MostQuietBytes);
+        if (mayPause && usedBytes >= _leastBytes + Math.Max(IdleGrowthBytes, _leastBytes / 4))
         {
             heap.ReleaseGarbage();
             _leastBytes = heap.ProcessBytes;
 
             // A snapshot, a backup or a watcher that catches up makes garbage without any call, and must not pause at every check.
             _idleMs = 0;
+            RestartQuietTime();
         }
+    }
+
+    private void RestartQuietTime()
+    {
+        _quietMs = 0;
+        _callsBeforeQuiet = _calls;
     }
 
     private int CheckLimit()

@@ -85,12 +85,14 @@ public sealed class HeapGuardTests
     [InlineData(false, 60, 1)]
     [InlineData(true, 60, 0)]
     [InlineData(false, 5, 0)]
+    [InlineData(false, 7, 0)]
+    [InlineData(false, 8, 1)]
     [InlineData(false, 300, 0)]
     public void An_idle_node_returns_its_garbage_once_if_that_is_worth_a_short_pause(bool isCalled, long garbageMiB, int collections)
     {
         long calls = 0;
         HeapGuard guard = GuardOf(0);
-        guard.CountCalls = () => isCalled ? ++calls : calls;
+        guard.CountCalls = () => isCalled ? calls += 1000 : calls;
         _heap.UsedBytes = 30 * MiB;
         guard.Check();
         _heap.GarbageBytes = garbageMiB * MiB;
@@ -98,6 +100,25 @@ public sealed class HeapGuardTests
         Assert.Equal(0, _heap.Collections);
 
         Enumerable.Range(0, 100).ToList().ForEach(_ => guard.Check());
+        Assert.Equal(collections, _heap.Collections);
+    }
+
+    [Theory]
+    [InlineData(1, 20, 5)]
+    [InlineData(9, 20, 5)]
+    [InlineData(11, 20, 0)]
+    [InlineData(1, 100, 0)]
+    public void A_small_node_with_few_calls_returns_its_garbage_once_a_minute(int callsPerSecond, long usedMiB, int collections)
+    {
+        long elapsedMs = 0;
+        _guard.CountCalls = () => elapsedMs * callsPerSecond / 1000;
+        _heap.UsedBytes = usedMiB * MiB;
+        while (elapsedMs < 330_000)
+        {
+            elapsedMs += _guard.Check();
+            _heap.GarbageBytes = 32 * MiB;
+        }
+
         Assert.Equal(collections, _heap.Collections);
     }
 
