@@ -6,7 +6,7 @@ namespace WebEtcd.Http2;
 /// Ends a connection without losing requests that are under way (RFC 9113, section 6.8). The first GOAWAY frame only asks the client to send no new requests. When the
 /// client has answered the ping behind it, all earlier requests have arrived, and the second GOAWAY contains the ID of the last request that is served. Thread-safe.
 /// </summary>
-internal sealed class GoAwaySender(Http2Input input, Http2Output output)
+internal sealed class GoAwaySender(Http2Input input, Http2Output output, ConnectionTimeouts timeouts)
 {
     /// <summary>Time after which the second GOAWAY frame is sent even if the client has not answered the ping.</summary>
     private const long PingTimeoutMs = 2000;
@@ -28,6 +28,7 @@ internal sealed class GoAwaySender(Http2Input input, Http2Output output)
     /// <summary>Sends the first GOAWAY frame, unless it was sent before.</summary>
     public void Begin()
     {
+        timeouts.KeepDue();
         lock (_gate)
         {
             if (_startedMs == 0 && !_isComplete)

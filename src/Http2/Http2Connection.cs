@@ -42,9 +42,6 @@ internal sealed class Http2Connection
     private int _runningHandlers;
     private int _receiveWindow;
     private int _consumedBytes;
-    private long _lastDataMs = Environment.TickCount64;
-    private long _lastUseMs = Environment.TickCount64;
-    private long _pingSentMs;
 
     public Http2Connection(
         ConnectionContext transport, Http2Options options, RequestDelegate application, ILogger logger, Http2Fallback? fallback = null)
@@ -63,7 +60,8 @@ internal sealed class Http2Connection
         _streams = new OpenStreams(_memory);
         _output = new Http2Output(_sender, options.MaxUnsentBytes, OnResponseSent, _memory);
         _input = new Http2Input(this, _output);
-        _goAway = new GoAwaySender(_input, _output);
+        Timeouts = new ConnectionTimeouts(options, Environment.TickCount64);
+        _goAway = new GoAwaySender(_input, _output, Timeouts);
         _uploadStop = new UploadStop(_output);
 
         // SETTINGS must be the first frame (RFC 9113, section 3.4), so it is queued before a stop or a timer can send a GOAWAY.
@@ -75,6 +73,8 @@ internal sealed class Http2Connection
 
     /// <summary>Whether the connection can be closed: the client knows the last request that is served, and no request is open.</summary>
     public bool IsDrained => _goAway.IsComplete && _streams.Count == 0;
+
+    public ConnectionTimeouts Timeouts { get; }
 
     private string Peer => _transport.RemoteEndPoint?.ToString() ?? "";
 
@@ -134,41 +134,28 @@ internal sealed class Http2Connection
         }
     }
 
-    /// <summary>Pings a silent client, and ends the connection if the client is dead or has been idle for too long. Call once a second.</summary>
-    public void CheckTimeouts()
+    /// <summary>Pings a silent client, and ends the connection if the client is dead or has been idle for too long. Call each second while due.</summary>
+    public void CheckTimeouts(long nowMs)
     {
         _goAway.CompleteIfLate();
         StopReadingIfDrained();
-        long now = Environment.TickCount64;
-        _uploadStop.StopSilent(now);
-        long silentMs = now - Volatile.Read(ref _lastDataMs);
-        long pingSentMs = Volatile.Read(ref _pingSentMs);
-        if (_streams.Count > 0)
+        _uploadStop.StopSilent(nowMs);
+        switch (Timeouts.Check(nowMs, hasCalls: _streams.Count > 0))
         {
-            Volatile.Write(ref _lastUseMs, now);
-        }
-
-        if (pingSentMs > 0 && now - pingSentMs > _options.PingTimeout.TotalMilliseconds)
-        {
-            _transport.Abort(new ConnectionAbortedException("the client does not answer pings"));
-        }
-        else if (now - Volatile.Read(ref _lastUseMs) > _options.IdleTimeout.TotalMilliseconds)
-        {
-            _goAway.Begin();
-        }
-        else if (silentMs > _options.PingDelay.TotalMilliseconds && pingSentMs == 0)
-        {
-            Volatile.Write(ref _pingSentMs, now);
-            _output.SendControlFrame(Http2FrameType.Ping, Http2Flags.None, 0, new byte[sizeof(long)]);
+            case TimeoutAction.Abort:
+                _transport.Abort(new ConnectionAbortedException("the client does not answer pings"));
+                break;
+            case TimeoutAction.GoAway:
+                _goAway.Begin();
+                break;
+            case TimeoutAction.Ping:
+                _output.SendControlFrame(Http2FrameType.Ping, Http2Flags.None, 0, [0, 0, 0, 0, 0, 0, 0, 0]);
+                break;
         }
     }
 
     /// <summary>Records that bytes have arrived, so the client is alive.</summary>
-    public void OnReceived()
-    {
-        Volatile.Write(ref _lastDataMs, Environment.TickCount64);
-        Volatile.Write(ref _pingSentMs, 0);
-    }
+    public void OnReceived() => Timeouts.OnReceived(Environment.TickCount64);
 
     public IEnumerable<Http2Stream> GetOpenStreams() => _streams.GetAll();
 
@@ -209,7 +196,7 @@ internal sealed class Http2Connection
             return;
         }
 
-        Volatile.Write(ref _lastUseMs, Environment.TickCount64);
+        Timeouts.OnUsed(Environment.TickCount64);
         _streams.Add(stream);
         _newRequests.Add(stream);
     }
@@ -473,11 +460,14 @@ internal sealed class Http2Connection
     /// <summary>Closes a stream whose response has been sent or aborted, and whose handler has returned.</summary>
     private void OnResponseSent(Http2Stream stream)
     {
+        Timeouts.OnUsed(Environment.TickCount64);
+
         // An aborted stream is not reused: other threads may still hold a reference to it.
         if (_streams.Remove(stream))
         {
             if (!stream.IsRequestComplete && stream.Forwarded is not null)
             {
+                Timeouts.KeepDue();
                 _uploadStop.Begin(stream.Id);
             }
             else if (!stream.IsRequestComplete)

@@ -11,7 +11,7 @@ internal sealed class Http2Server : IDisposable
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<Http2Connection, bool> _connections = new();
+    private readonly ConcurrentDictionary<Http2Connection, ConnectionTimeouts> _connections = new();
     private readonly RequestDelegate _application;
     private readonly ILogger _logger;
     private readonly ITimer _timer;
@@ -28,7 +28,7 @@ internal sealed class Http2Server : IDisposable
     public async Task ServeAsync(ConnectionContext transport, Http2Options options, Http2Fallback? fallback = null)
     {
         var connection = new Http2Connection(transport, options, _application, _logger, fallback);
-        _connections.TryAdd(connection, true);
+        _connections.TryAdd(connection, connection.Timeouts);
         try
         {
             await connection.RunAsync();
@@ -43,9 +43,13 @@ internal sealed class Http2Server : IDisposable
 
     private void CheckTimeouts()
     {
-        foreach ((Http2Connection connection, _) in _connections)
+        long nowMs = Environment.TickCount64;
+        foreach ((Http2Connection connection, ConnectionTimeouts timeouts) in _connections)
         {
-            connection.CheckTimeouts();
+            if (timeouts.IsDue(nowMs))
+            {
+                connection.CheckTimeouts(nowMs);
+            }
         }
     }
 }

@@ -27,7 +27,7 @@ public static class ClientPortExtensions
             .AddSingleton<IConnectionListenerFactory>(provider => provider.GetRequiredService<ClientPortListenerFactory>())
             .AddSingleton(provider => new ClientPortBudget(
                 OpenFileLimit.Current,
-                OpenFileLimit.OpenFileCount,
+                OpenDescriptors.Count(),
                 provider.GetRequiredService<ILoggerFactory>().CreateLogger(LogCategory),
                 provider.GetService<ConnectionGuard>())));
         return builder.ConfigureKestrel(kestrel =>

@@ -4,11 +4,10 @@ using WebEtcd.Shared.Findings;
 
 namespace WebEtcd.Node.ClientPort;
 
-/// <summary>The limit of open files of this process, which includes connections, and how many are open.</summary>
+/// <summary>The limit of open files of this process, which includes connections.</summary>
 internal static partial class OpenFileLimit
 {
     private const string LimitsFile = "/proc/self/limits";
-    private const string OpenFiles = "/proc/self/fd";
     private const string Name = "Max open files";
 
     /// <summary>RLIMIT_NOFILE of Linux.</summary>
@@ -16,9 +15,6 @@ internal static partial class OpenFileLimit
 
     /// <summary>The maximum number of open files; null if there is no limit, or if it is unknown.</summary>
     public static int? Current => File.Exists(LimitsFile) ? ParseLimit(File.ReadAllLines(LimitsFile)) : null;
-
-    /// <summary>The number of open files; 0 if unknown.</summary>
-    public static int OpenFileCount => Directory.Exists(OpenFiles) ? Directory.EnumerateFileSystemEntries(OpenFiles).Count() : 0;
 
     /// <summary>
     /// Raises the soft limit to the hard one, as Go and the .NET runtime do at their start. Native code does not, and containers begin

@@ -56,6 +56,9 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     private int _encrypted;
     private int _pages;
 
+    /// <summary>Whether the last check has counted a stall, which the next one must continue or reset.</summary>
+    private bool _hasStalled;
+
     public MemoryShare Share => budget.Clients;
 
     /// <summary>Short calls may exceed the share by this much, so that admitted connections go on when it is full.</summary>
@@ -146,17 +149,9 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
     public void Check(IEnumerable<PoolHolder> watchStreams)
     {
         bool isFull = Share.UsedBytes > Share.LimitBytes;
-        foreach ((ConnectionCharge charge, _) in _connections)
+        if (_hasStalled || Volatile.Read(ref _guests) > 0 || Volatile.Read(ref _unsentBytes) != 0)
         {
-            if (charge.CountStalledChecks() >= StallChecks && isFull)
-            {
-                End(charge, "the client reads nothing, and other connections need its memory");
-            }
-
-            if (charge.IsGuest && !TryAdmit(charge))
-            {
-                CheckGuest(charge);
-            }
+            CheckEachConnection(isFull);
         }
 
         if (isFull)
@@ -217,6 +212,25 @@ internal sealed partial class ConnectionGuard(MemoryBudget budget, ILogger<Conne
             _guests--;
             _encrypted += guest.IsEncrypted ? 1 : 0;
             return true;
+        }
+    }
+
+    private void CheckEachConnection(bool isFull)
+    {
+        _hasStalled = false;
+        foreach ((ConnectionCharge charge, _) in _connections)
+        {
+            int stalledChecks = charge.CountStalledChecks();
+            _hasStalled |= stalledChecks > 0;
+            if (stalledChecks >= StallChecks && isFull)
+            {
+                End(charge, "the client reads nothing, and other connections need its memory");
+            }
+
+            if (charge.IsGuest && !TryAdmit(charge))
+            {
+                CheckGuest(charge);
+            }
         }
     }
 

@@ -6,7 +6,7 @@ namespace WebEtcd.StateMachine.Watch;
 /// Responses of a stream that its sink has not accepted yet, in order. It contains at most one response with events for each watcher.
 /// Beyond a number of bytes it drops the events, and their watcher goes back to read them from history. Guarded by the store's lock.
 /// </summary>
-internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
+internal sealed class Outbox(IWatchSink sink, long maxKeptBytes, EventTotals totals)
 {
     private const int MaxSearchedEntries = 4096;
 
@@ -19,9 +19,15 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
 
     public int Count => _entries.Count;
 
-    public long PendingEvents { get; private set; }
-
-    public long SentEvents { get; private set; }
+    public long PendingEvents
+    {
+        get;
+        private set
+        {
+            totals.Pending += value - field;
+            field = value;
+        }
+    }
 
     /// <summary>Sends the entry at once if no other entry is waiting. Otherwise, or if the sink is full, keeps the entry and returns false.</summary>
     public bool SendOrKeep(OutboxEntry entry)
@@ -41,7 +47,7 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
         int events = response.Events.Count;
         if (IsEmpty && sink.TrySend(response))
         {
-            SentEvents += events;
+            totals.Sent += events;
             return true;
         }
 
@@ -137,9 +143,17 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes)
     private bool TrySend(OutboxEntry entry)
     {
         bool isSent = entry.TrySend(sink, out int sentEvents);
-        SentEvents += sentEvents;
+        totals.Sent += sentEvents;
         return isSent;
     }
+}
+
+/// <summary>The sums over all outboxes, so that statistics need no pass over the streams. Guarded by the store's lock.</summary>
+internal sealed class EventTotals
+{
+    public long Pending { get; set; }
+
+    public long Sent { get; set; }
 }
 
 /// <summary>A response that waits to be sent, or several consecutive responses, such as fragments.</summary>

@@ -12,13 +12,13 @@ public sealed class WatchStream : IDisposable
 
     private readonly WatchableStore _store;
 
-    internal WatchStream(WatchableStore store, long id, IWatchSink sink, WatchStreamOptions options)
+    internal WatchStream(WatchableStore store, long id, IWatchSink sink, WatchStreamOptions options, EventTotals totals)
     {
         _store = store;
         Id = id;
         Options = options;
         Sink = sink;
-        Outbox = new Outbox(sink, options.MaxKeptBytes);
+        Outbox = new Outbox(sink, options.MaxKeptBytes, totals);
     }
 
     /// <summary>Id of the stream, unique until the process ends.</summary>
@@ -178,19 +178,18 @@ internal sealed class WatchStreams
 {
     private readonly HashSet<WatchStream> _openStreams = [];
     private readonly HashSet<WatchStream> _blockedStreams = [];
+    private readonly EventTotals _events = new();
     private long _lastId;
-    private long _sentEventsOfClosedStreams;
 
     public WatchStream Open(WatchableStore store, IWatchSink sink, WatchStreamOptions options)
     {
-        var stream = new WatchStream(store, ++_lastId, sink, options);
+        var stream = new WatchStream(store, ++_lastId, sink, options, _events);
         _openStreams.Add(stream);
         return stream;
     }
 
     public void Close(WatchStream stream)
     {
-        _sentEventsOfClosedStreams += stream.Outbox.SentEvents;
         stream.IsClosed = true;
         stream.Watchers.Clear();
         stream.ParkedWatchers.Clear();
@@ -208,18 +207,8 @@ internal sealed class WatchStreams
     /// <summary>Returns false if the stream was not blocked.</summary>
     public bool Unblock(WatchStream stream) => _blockedStreams.Remove(stream);
 
-    public WatchStatistics Statistics(int watchers, int synced, long publishedRevision)
-    {
-        long pending = 0;
-        long sent = _sentEventsOfClosedStreams;
-        foreach (WatchStream stream in _openStreams)
-        {
-            pending += stream.Outbox.PendingEvents;
-            sent += stream.Outbox.SentEvents;
-        }
-
-        return new WatchStatistics(_openStreams.Count, watchers, watchers - synced, _blockedStreams.Count, pending, sent, publishedRevision);
-    }
+    public WatchStatistics Statistics(int watchers, int synced, long publishedRevision) =>
+        new(_openStreams.Count, watchers, watchers - synced, _blockedStreams.Count, _events.Pending, _events.Sent, publishedRevision);
 
     public List<WatcherInfo> Describe(long publishedRevision)
     {

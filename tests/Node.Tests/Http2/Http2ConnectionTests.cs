@@ -123,6 +123,15 @@ public sealed class Http2ConnectionTests
     }
 
     [Fact]
+    public async Task A_client_that_does_not_answer_pings_is_disconnected()
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync(
+            port => port.KeepAlivePingDelay = port.KeepAlivePingTimeout = TimeSpan.FromSeconds(2));
+        await using FrameClient client = await FrameClient.ConnectAsync(server.Address);
+        Assert.Null(await client.ReceiveAsync(Http2FrameType.GoAway));
+    }
+
+    [Fact]
     public async Task Canceled_calls_do_not_accumulate()
     {
         var never = new TaskCompletionSource<RangeResponse>();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Metrics;
 
 namespace WebEtcd.Node.Observation.Metrics;
@@ -7,7 +8,6 @@ namespace WebEtcd.Node.Observation.Metrics;
 /// <summary>Metrics of the process. Values that the operating system does not provide are omitted.</summary>
 internal static class ProcessMetrics
 {
-    private const string DescriptorsPath = "/proc/self/fd";
     private const string LimitsPath = "/proc/self/limits";
 
     public static IEnumerable<MetricFamily> Families()
@@ -30,7 +30,7 @@ internal static class ProcessMetrics
             "process_virtual_memory_bytes",
             "Address space of this node. The .NET runtime reserves far more than it uses.",
             VirtualBytes);
-        if (Directory.Exists(DescriptorsPath))
+        if (OpenDescriptors.AreKnown)
         {
             yield return MetricFamily.Gauge(
                 "os_fd_used",
@@ -63,7 +63,7 @@ internal static class ProcessMetrics
         }
     }
 
-    private static double CountOpenDescriptors() => Directory.EnumerateFileSystemEntries(DescriptorsPath).Count();
+    private static double CountOpenDescriptors() => OpenDescriptors.Count();
 
     private static double VirtualBytes()
     {
