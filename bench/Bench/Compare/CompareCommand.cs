@@ -69,7 +69,7 @@ internal sealed record CompareOptions
     /// <summary>Length of the warm-up in seconds.</summary>
     public double WarmupSeconds { get; init; }
 
-    /// <summary>Number of keys in the rows about start-up, memory, compaction and a follower that returns.</summary>
+    /// <summary>Number of keys in the rows about start-up, memory, scattered lists, compaction and a follower that returns.</summary>
     public int Keys { get; init; }
 
     /// <summary>Number of watchers in the fan-out row.</summary>

@@ -54,14 +54,10 @@ internal sealed class ServerProcess : IDisposable
     }
 
     /// <summary>The resident memory that is no page of a file, and that the system therefore cannot drop. Linux only.</summary>
-    public double AnonymousMiB
-    {
-        get
-        {
-            string line = File.ReadLines($"/proc/{_process.Id}/status").First(line => line.StartsWith("RssAnon:", StringComparison.Ordinal));
-            return long.Parse(string.Concat(line.Where(char.IsAsciiDigit))) / 1024.0;
-        }
-    }
+    public double AnonymousMiB => ReadCounter("status", "RssAnon:") / 1024.0;
+
+    /// <summary>Bytes that the process has caused to be written to disks. Linux only; a tmpfs does not count.</summary>
+    public long WrittenBytes => ReadCounter("io", "write_bytes:");
 
     /// <summary>The most resident memory since the start.</summary>
     public double PeakMiB
@@ -175,6 +171,12 @@ internal sealed class ServerProcess : IDisposable
                 return _output.ToString();
             }
         }
+    }
+
+    private long ReadCounter(string file, string name)
+    {
+        string line = File.ReadLines($"/proc/{_process.Id}/{file}").First(line => line.StartsWith(name, StringComparison.Ordinal));
+        return long.Parse(string.Concat(line.Where(char.IsAsciiDigit)));
     }
 
     private void AppendOutput(object sender, DataReceivedEventArgs line)

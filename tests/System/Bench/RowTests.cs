@@ -13,6 +13,7 @@ public sealed class RowTests
     [Theory]
     [InlineData("tls-put-3n-256")]
     [InlineData("range-3n-follower-256")]
+    [InlineData("cost-scattered-list")]
     [InlineData("login-16")]
     [InlineData("watch-prefix-100")]
     public async Task A_row_is_measured_without_failed_requests(string id)
