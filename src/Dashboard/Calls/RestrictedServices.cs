@@ -81,6 +81,8 @@ internal sealed class RestrictedLeaseService(ILeaseService service, PageServices
 
     public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context) => Reading.TimeToLiveAsync(request, context);
 
+    public ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context) => Reading.ListAsync(query, context);
+
     public ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context) => Reading.LeasesAsync(request, context);
 }
 

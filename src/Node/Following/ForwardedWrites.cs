@@ -216,6 +216,18 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
         return await forwarder.SendAsync(SourceMethods.LeaseLeases, request, context, inner.LeasesAsync, static response => response.Header);
     }
 
+    public async ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context)
+    {
+        if (!forwarder.IsOn)
+        {
+            return await inner.ListAsync(query, context);
+        }
+
+        // etcd's API has no pages of leases.
+        LeaseLeasesResponse all = await LeasesAsync(new LeaseLeasesRequest(), context);
+        return LeasePage.Of(all.Leases.Select(static lease => lease.ID), query);
+    }
+
     private ValueTask CheckAsync(long lease, CallContext context) => authorizer.IsOn
         ? authorizer.RequireAsync(context, (machine, lease), static (call, _, identity) => call.machine.CheckLeasePermissions(call.lease, identity))
         : default;

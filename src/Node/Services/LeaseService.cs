@@ -201,13 +201,7 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
-        await reads.WaitAsync(context);
-        if (authorizer.IsOn)
-        {
-            await authorizer.RequireAsync(context, stateMachine, static (machine, _, identity) => machine.CheckLeaseListPermissions(identity));
-        }
-
+        await PrepareListAsync(context);
         var response = new LeaseLeasesResponse { Header = headers.At(stateMachine.Kv.CurrentRevision) };
         foreach (long id in stateMachine.Leases.Leases())
         {
@@ -215,6 +209,22 @@ internal sealed class LeaseService(
         }
 
         return response;
+    }
+
+    public async ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context)
+    {
+        await PrepareListAsync(context);
+        return stateMachine.Leases.List(query);
+    }
+
+    private async ValueTask PrepareListAsync(CallContext context)
+    {
+        learnerGuard.RequireVoter();
+        await reads.WaitAsync(context);
+        if (authorizer.IsOn)
+        {
+            await authorizer.RequireAsync(context, stateMachine, static (machine, _, identity) => machine.CheckLeaseListPermissions(identity));
+        }
     }
 
     private static readonly EtcdError NotPrimary = new(StatusCode.Unknown, "not a primary lessor");

@@ -88,9 +88,10 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
             return null;
         }
 
-        foreach (long id in Lessor.Leases())
+        bool readsAll = State.CheckRead(Caller, Zero, Zero) is null;
+        foreach (ByteString key in readsAll ? [] : Lessor.AttachedKeys())
         {
-            if (Lessor.CheckKeys(id, this, static (self, key) => self.State.CheckRead(self.Caller, key, ByteString.Empty)) is { } error)
+            if (State.CheckRead(Caller, key, ByteString.Empty) is { } error)
             {
                 return error;
             }

@@ -66,6 +66,8 @@ internal sealed class LeasedKeys
         return keys;
     }
 
+    public ByteString[] ToArray() => [.. _leaseByKey.Keys];
+
     public long LeaseOf(ByteString key) => _leaseByKey.TryGetValue(key, out LeaseEntry? lease) ? lease.Id : 0;
 }
 

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.StateMachine.Lease;
 
@@ -293,6 +294,23 @@ public sealed class Lessor
         lock (_gate)
         {
             return _keys.Queues.ListFrom(name, limit);
+        }
+    }
+
+    /// <summary>The keys of all leases, in any order.</summary>
+    internal ByteString[] AttachedKeys()
+    {
+        lock (_gate)
+        {
+            return _keys.ToArray();
+        }
+    }
+
+    public LeasePage List(LeaseQuery query)
+    {
+        lock (_gate)
+        {
+            return LeasePage.Of(_leases.Keys, query);
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class PageServicesTests
     /// <summary>All methods that change nothing. A new method of a service must be added here, or is expected to be refused.</summary>
     private static readonly HashSet<string> Looks =
     [
-        "IKeyValueService.RangeAsync", "IKeyValueService.TxnAsync",
+        "IKeyValueService.RangeAsync", "IKeyValueService.TxnAsync", "ILeaseService.ListAsync",
         "ILeaseService.TimeToLiveAsync", "ILeaseService.LeasesAsync", "IClusterService.MemberListAsync", "IConsoleService.get_Current",
         "IMaintenanceService.StatusAsync", "IMaintenanceService.HashAsync", "IMaintenanceService.HashKvAsync", "IMaintenanceService.SnapshotAsync",
         "IAuthService.StatusAsync", "IAuthService.UserGetAsync", "IAuthService.UserListAsync", "IAuthService.RoleGetAsync", "IAuthService.RoleListAsync",

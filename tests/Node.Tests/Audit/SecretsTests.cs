@@ -40,7 +40,11 @@ public sealed class SecretsTests
                 await CallAsync(service, method, caller);
             }
 
-            called.Add(method.Name);
+            // A page of leases is logged under the name of the whole list.
+            if (method.ReturnType != typeof(ValueTask<LeasePage>))
+            {
+                called.Add(method.Name);
+            }
         }
 
         string text = await audited.TextAsync();
@@ -58,8 +62,12 @@ public sealed class SecretsTests
     {
         using var end = new CancellationTokenSource(LongestCall);
         var context = new CallContext { Token = caller.Token, Peer = caller.Peer, Cancellation = end.Token };
-        var request = (IMessage)Activator.CreateInstance(method.GetParameters()[0].ParameterType)!;
-        Fill(request, depth: 0);
+        object request = Activator.CreateInstance(method.GetParameters()[0].ParameterType)!;
+        if (request is IMessage message)
+        {
+            Fill(message, depth: 0);
+        }
+
         try
         {
             object answer = method.Invoke(service, BindingFlags.DoNotWrapExceptions, null, [request, context], null)!;

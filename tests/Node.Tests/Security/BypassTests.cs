@@ -24,6 +24,7 @@ public sealed class BypassTests
         await DeniedAsync(() => node.Leases.RevokeAsync(new LeaseRevokeRequest { ID = 7 }, alice).AsTask());
         await DeniedAsync(() => node.Leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = 7 }, alice).AsTask());
         await DeniedAsync(() => node.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 7, Keys = true }, alice).AsTask());
+        await DeniedAsync(() => node.Leases.ListAsync(new LeaseQuery(null, 1), alice).AsTask());
         await DeniedAsync(() => node.Leases.LeasesAsync(new LeaseLeasesRequest(), alice).AsTask());
         Assert.Equal(1000, (await node.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 7 }, alice)).GrantedTTL);
         await node.Leases.RevokeAsync(new LeaseRevokeRequest { ID = 7 }, root);

@@ -55,6 +55,7 @@ public sealed class ForwardingMatrixTests
             () => node.Keys.TxnAsync(new() { Failure = { new RequestOp { RequestPut = put } } }, ann).AsTask(),
             () => node.Leases.RevokeAsync(new() { ID = 7 }, ann).AsTask(),
             () => node.Leases.KeepAliveAsync(new() { ID = 7 }, ann).AsTask(),
+            () => node.Leases.ListAsync(new(null, 1), ann).AsTask(),
             () => node.Leases.LeasesAsync(new(), ann).AsTask(),
         ];
 

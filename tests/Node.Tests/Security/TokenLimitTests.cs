@@ -110,6 +110,7 @@ public sealed class TokenLimitTests
         CallContext caller = (await node.CreateTokenAsync("root", "/app/")).Caller();
 
         Assert.Equal(Denied, await ErrorOfAsync(node.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 7, Keys = true }, caller)));
+        Assert.Equal(Denied, await ErrorOfAsync(node.Leases.ListAsync(new LeaseQuery(null, 1), caller)));
         Assert.Equal(Denied, await ErrorOfAsync(node.Leases.LeasesAsync(new LeaseLeasesRequest(), caller)));
         Assert.Equal(Denied, await ErrorOfAsync(node.Leases.RevokeAsync(new LeaseRevokeRequest { ID = 7 }, caller)));
         Assert.Equal(Denied, await node.PutAsync("/app/b", caller, lease: 7));

@@ -23,5 +23,7 @@ internal sealed class FakeLeaseService : ILeaseService
     public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context) =>
         new(new LeaseTimeToLiveResponse { ID = request.ID, TTL = 1, GrantedTTL = 2 });
 
+    public ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context) => new(LeasePage.Of([], query));
+
     public ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context) => new(new LeaseLeasesResponse());
 }

@@ -47,6 +47,9 @@ public sealed class FakeLeaseService : ILeaseService
     public ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CallContext context) =>
         ValueTask.FromResult(new LeaseKeepAliveResponse { ID = request.ID, TTL = SecondsLeft.GetValueOrDefault(request.ID) });
 
+    public async ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context) =>
+        LeasePage.Of((await LeasesAsync(new LeaseLeasesRequest(), context)).Leases.Select(lease => lease.ID), query);
+
     public async ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context)
     {
         await BeforeList();

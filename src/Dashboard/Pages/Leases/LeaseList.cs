@@ -41,14 +41,13 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
         _readAt = time.GetUtcNow();
         try
         {
-            LeaseLeasesResponse response = await leases.LeasesAsync(new LeaseLeasesRequest(), call);
-            long[] remainingIds = [.. response.Leases.Select(lease => lease.ID).Order().Where(id => after is null || id > after)];
-            LeaseRow?[] rows = await Task.WhenAll(remainingIds.Take(PageSize).Select(id => ReadOrUnknownAsync(id, call)));
+            LeasePage page = await leases.ListAsync(new LeaseQuery(after, PageSize), call);
+            LeaseRow?[] rows = await Task.WhenAll(page.Ids.Select(id => ReadOrUnknownAsync(id, call)));
 
             // Leases that ended between the two requests are missing.
             Rows = [.. rows.OfType<LeaseRow>()];
-            Total = response.Leases.Count;
-            NextAfter = remainingIds.Length > PageSize ? remainingIds[PageSize - 1] : null;
+            Total = page.Total;
+            NextAfter = page.Next is null ? null : page.Ids[^1];
             Error = null;
             ListIsRefused = false;
         }

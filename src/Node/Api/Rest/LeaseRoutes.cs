@@ -103,17 +103,17 @@ internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
     {
         int limit = (int)(call.Query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit);
         long first = call.Query.GetText("cursor") is { } cursor ? LeaseText.Parse(cursor) : long.MinValue;
-        LeaseLeasesResponse all = await leases.LeasesAsync(new LeaseLeasesRequest(), call.Context);
-        long[] ids = [.. all.Leases.Select(static lease => lease.ID).Where(id => id >= first).Order().Take(limit + 1)];
+        LeasePage listed = await leases.ListAsync(new LeaseQuery(first == long.MinValue ? null : first - 1, limit), call.Context);
         List<LeaseBody> page = [];
-        foreach (long[] part in ids.Take(limit).Chunk(ConcurrentReads))
+        foreach (long[] part in listed.Ids.Chunk(ConcurrentReads))
         {
             LeaseTimeToLiveResponse[] times = await Task.WhenAll(
                 part.Select(async id => await leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = id }, call.Context)));
             page.AddRange(times.Select(BodyOf).OfType<LeaseBody>());
         }
 
-        await JsonResponse.WriteAsync(call.Http, new LeaseListBody(all.Leases.Count, page, ids.Length > limit ? QueueKey.Hex(ids[^1]) : null));
+        string? next = listed.Next is { } nextId ? QueueKey.Hex(nextId) : null;
+        await JsonResponse.WriteAsync(call.Http, new LeaseListBody(listed.Total, page, next));
     }
 
     /// <summary>Returns null for a lease that has ended.</summary>

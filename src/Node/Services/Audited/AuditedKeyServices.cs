@@ -54,6 +54,9 @@ internal sealed class AuditedLeaseService(ILeaseService inner, AuditTrail trail)
     public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context) =>
         trail.ReadAsync("LeaseTimeToLive", request, context, inner.TimeToLiveAsync);
 
+    public ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context) =>
+        trail.ReadAsync("LeaseLeases", query, context, inner.ListAsync);
+
     public ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context) =>
         trail.ReadAsync("LeaseLeases", request, context, inner.LeasesAsync);
 }

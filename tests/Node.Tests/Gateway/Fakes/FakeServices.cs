@@ -78,6 +78,8 @@ internal sealed class FakeLeaseService : ILeaseService
     public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context) =>
         new(new LeaseTimeToLiveResponse { Header = FakeKeyValueService.Header, ID = request.ID, TTL = -1 });
 
+    public ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context) => new(LeasePage.Of([], query));
+
     public ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context) =>
         new(new LeaseLeasesResponse { Header = FakeKeyValueService.Header, Leases = { new LeaseStatus { ID = 1000 } } });
 }
