@@ -12,10 +12,18 @@ internal sealed class ConnectionTimeouts(Http2Options options, long openedMs)
     private long _nextCheckMs;
     private volatile bool _isAlwaysDue;
 
-    public bool IsDue(long nowMs) => _isAlwaysDue || nowMs > Volatile.Read(ref _nextCheckMs);
+    /// <summary>A check has no effect until this moment has passed.</summary>
+    public long NextCheckMs => _isAlwaysDue ? 0 : Volatile.Read(ref _nextCheckMs);
+
+    /// <summary>Called after <see cref="KeepDue"/> has changed <see cref="NextCheckMs"/>.</summary>
+    public Action? BecameDue { get; set; }
 
     /// <summary>For the rare connections with further timeouts: those that close, or that have stopped an upload.</summary>
-    public void KeepDue() => _isAlwaysDue = true;
+    public void KeepDue()
+    {
+        _isAlwaysDue = true;
+        BecameDue?.Invoke();
+    }
 
     public void OnReceived(long nowMs)
     {

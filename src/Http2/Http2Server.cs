@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Connections;
 
 namespace WebEtcd.Http2;
@@ -11,7 +10,10 @@ internal sealed class Http2Server : IDisposable
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<Http2Connection, ConnectionTimeouts> _connections = new();
+    private readonly Lock _gate = new();
+
+    /// <summary>Copies of <see cref="ConnectionTimeouts.NextCheckMs"/>, so that a tick touches no idle connection.</summary>
+    private readonly Dictionary<Http2Connection, long> _nextChecksMs = [];
     private readonly RequestDelegate _application;
     private readonly ILogger _logger;
     private readonly ITimer _timer;
@@ -28,14 +30,22 @@ internal sealed class Http2Server : IDisposable
     public async Task ServeAsync(ConnectionContext transport, Http2Options options, Http2Fallback? fallback = null)
     {
         var connection = new Http2Connection(transport, options, _application, _logger, fallback);
-        _connections.TryAdd(connection, connection.Timeouts);
+        connection.Timeouts.BecameDue = () => Reschedule(connection);
+        lock (_gate)
+        {
+            _nextChecksMs.Add(connection, 0);
+        }
+
         try
         {
             await connection.RunAsync();
         }
         finally
         {
-            _connections.TryRemove(connection, out _);
+            lock (_gate)
+            {
+                _nextChecksMs.Remove(connection);
+            }
         }
     }
 
@@ -44,11 +54,32 @@ internal sealed class Http2Server : IDisposable
     private void CheckTimeouts()
     {
         long nowMs = Environment.TickCount64;
-        foreach ((Http2Connection connection, ConnectionTimeouts timeouts) in _connections)
+        List<Http2Connection> due = [];
+        lock (_gate)
         {
-            if (timeouts.IsDue(nowMs))
+            foreach ((Http2Connection connection, long nextCheckMs) in _nextChecksMs)
             {
-                connection.CheckTimeouts(nowMs);
+                if (nowMs > nextCheckMs)
+                {
+                    due.Add(connection);
+                }
+            }
+        }
+
+        foreach (Http2Connection connection in due)
+        {
+            connection.CheckTimeouts(nowMs);
+            Reschedule(connection);
+        }
+    }
+
+    private void Reschedule(Http2Connection connection)
+    {
+        lock (_gate)
+        {
+            if (_nextChecksMs.ContainsKey(connection))
+            {
+                _nextChecksMs[connection] = connection.Timeouts.NextCheckMs;
             }
         }
     }

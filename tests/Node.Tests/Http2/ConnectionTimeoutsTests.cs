@@ -37,7 +37,10 @@ public sealed class ConnectionTimeoutsTests
     public void A_closing_connection_is_checked_each_second()
     {
         Run(seconds: 10, hasCalls: true);
+        long? reportedMs = null;
+        _timeouts.BecameDue = () => reportedMs = _timeouts.NextCheckMs;
         _timeouts.KeepDue();
+        Assert.Equal(0, reportedMs);
         Run(seconds: 10, hasCalls: true);
         Assert.Equal(11, _checks);
     }
@@ -49,7 +52,7 @@ public sealed class ConnectionTimeoutsTests
         for (int i = 0; i < seconds && action == TimeoutAction.None; i++)
         {
             long nowMs = 1000L * ++_second;
-            if (_timeouts.IsDue(nowMs))
+            if (nowMs > _timeouts.NextCheckMs)
             {
                 _checks++;
                 action = _timeouts.Check(nowMs, hasCalls);
