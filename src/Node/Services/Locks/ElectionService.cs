@@ -124,6 +124,8 @@ internal sealed class LeaderObserver(LeaseQueue queue, IWatchService watches)
     {
         while (true)
         {
+            // The reads of a sole voter never wait, so they do not notice a cancellation.
+            cancellation.ThrowIfCancellationRequested();
             RangeResponse head = await MapErrorsAsync(queue.ReadHeadAsync(prefix, context));
             if (head.Kvs.Count == 0)
             {
