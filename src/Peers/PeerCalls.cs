@@ -73,6 +73,9 @@ internal enum PeerMethod : byte
     /// <summary>Returns the member's watchers of some keys, and whether a revision was sent to them.</summary>
     FindWatchers = 16,
 
+    /// <summary>Starts, reads or ends the member's recording for the trace of a request.</summary>
+    Trace = 17,
+
     /// <summary>Exchanges the state of two processes that run with --join. Neither has to be a member.</summary>
     Join = 110,
 }

@@ -190,7 +190,7 @@
 
   // Marks a step in the diagram of the election; 0 for none.
   function markStep(number) {
-    for (const step of document.querySelectorAll(".sequence [data-step]")) {
+    for (const step of document.querySelectorAll(".election [data-step]")) {
       step.toggleAttribute("data-current", +step.dataset.step === number);
     }
   }

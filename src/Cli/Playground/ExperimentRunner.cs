@@ -287,6 +287,7 @@ internal sealed class ExperimentRunner : IDisposable
         ExperimentKind.Damage => await _members.DamageAsync(node!, () => _traffic.TryWriteAsync(userToken)),
         ExperimentKind.Replace => await _members.ReplaceAsync(node!, userToken),
         ExperimentKind.FallBehind => await LetFallBehindAsync(node!, userToken),
+        ExperimentKind.MissWrite => await new PlaygroundStaleKey(_nodes, _remote, _time).RunAsync(node!, ChangeLinksAsync, userToken),
         _ => await ChangeLinksAsync(experiment),
     };
 
@@ -444,7 +445,8 @@ internal static class PlaygroundRules
         return experiment.Kind switch
         {
             ExperimentKind.Kill or ExperimentKind.Pause or ExperimentKind.Resume or ExperimentKind.Restart or ExperimentKind.Isolate
-                or ExperimentKind.Remove or ExperimentKind.Damage or ExperimentKind.Replace or ExperimentKind.FallBehind =>
+                or ExperimentKind.Remove or ExperimentKind.Damage or ExperimentKind.Replace or ExperimentKind.FallBehind
+                or ExperimentKind.MissWrite =>
                 isNodeValid ? null : $"There is no node {experiment.Node}. Choose {choice}.",
             ExperimentKind.Cut or ExperimentKind.CutOneWay => areNodesValid ? null : $"Choose two different nodes, {choice}.",
             ExperimentKind.Heal => areNodesValid || experiment is { Node: 0, Other: 0 } ? null : $"Choose two different nodes, {choice}.",

@@ -16,6 +16,7 @@ internal static class RestrictedServices
     private static readonly Dictionary<Type, Func<object, PageServices, object>> WithValues = new()
     {
         [typeof(IKeyValueService)] = (service, pages) => new GuardedKeyValueService((IKeyValueService)service, pages, pages.Masks),
+        [typeof(IRequestTracer)] = (service, pages) => new GuardedRequestTracer((IRequestTracer)service, pages),
         [typeof(IKeyBrowserService)] = (service, pages) => new MaskedKeyBrowserService((IKeyBrowserService)service, pages.Masks),
         [typeof(IChangeLogService)] = (service, pages) => new MaskedChangeLogService((IChangeLogService)service, pages.Masks),
         [typeof(IQueueBrowserService)] = (service, pages) => new MaskedQueueBrowserService((IQueueBrowserService)service, pages.Masks),

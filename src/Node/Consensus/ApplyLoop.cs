@@ -275,6 +275,7 @@ internal sealed class ApplyLoop : IDisposable
 
         _state.AppliedIndex = entry.Index;
         long endTimestamp = Stopwatch.GetTimestamp();
+        _state.Trace?.OnApplied(entry, result.Error is null ? _stateMachine.Kv.CurrentRevision : 0);
         RecordMetrics(request, result, Stopwatch.GetElapsedTime(startTimestamp, endTimestamp));
         if (result.RaisesNoSpaceAlarm)
         {

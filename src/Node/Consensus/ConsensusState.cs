@@ -25,6 +25,7 @@ internal sealed class ConsensusState
     private int _role;
     private bool _isDiverged;
     private volatile Pulse _pulse;
+    private volatile TraceRecording? _trace;
     private volatile SlowLeaderView? _slowLeader;
     private volatile LateCommitsView? _lateCommits;
     private volatile ResignationView? _resignation;
@@ -95,6 +96,9 @@ internal sealed class ConsensusState
     public RaftStatus? Status { get => Volatile.Read(ref _status); set => Volatile.Write(ref _status, value); }
 
     public RaftRole Role { get => (RaftRole)Volatile.Read(ref _role); set => Volatile.Write(ref _role, (int)value); }
+
+    /// <summary>Null unless a request is being traced. Any thread may set it.</summary>
+    public TraceRecording? Trace { get => _trace; set => _trace = value; }
 
     /// <summary>While this proof is valid, reads need no confirmation by a quorum.</summary>
     public SoleVoterProof SoleVoter { get; } = new();

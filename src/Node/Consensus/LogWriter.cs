@@ -108,6 +108,7 @@ internal sealed class LogWriter(
 
         PublishDurable(durableIndex);
         times.Synced(durableIndex, Stopwatch.GetTimestamp());
+        state.Trace?.OnSynced(durableIndex);
         _held.Release(durableBatch, released);
     }
 

@@ -18,6 +18,7 @@ internal sealed class PeerInbox(
     PeerCalls calls,
     MemberDirectories directories,
     LogTimes times,
+    ConsensusState state,
     MemoryBudget memory) : IPeerHandler
 {
     /// <summary>Called when another member rejects this member because this member had another data directory before.</summary>
@@ -64,6 +65,7 @@ internal sealed class PeerInbox(
 
         if (admission.Admit(message))
         {
+            state.Trace?.OnReceived(message);
             inbox.Post(message);
         }
     }

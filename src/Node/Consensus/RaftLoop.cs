@@ -99,6 +99,7 @@ internal sealed class RaftLoop
     private void StepAlone(DriverInbox.Work work)
     {
         _processor.BeginStep(_node);
+        _processor.Trace?.OnWork(work);
         HandleWork(work);
         TickIfDue();
         _processor.Process(_node);

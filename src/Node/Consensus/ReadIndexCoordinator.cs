@@ -126,6 +126,7 @@ internal sealed class ReadIndexCoordinator(
             }
 
             ReadRound round = _nextRound;
+            state.Trace?.OnReadJoined(round);
             if (!round.HasWaiters)
             {
                 // The raft thread begins this round if it is too early now.
@@ -203,6 +204,7 @@ internal sealed class ReadIndexCoordinator(
                     _lastRounds.Add(new ReadRoundTimes(first.Round.RequestedAt, first.Round.LeaderChangedAt, first.Round.ConfirmedAt, Stopwatch.GetTimestamp()));
                 }
 
+                state.Trace?.OnReadReleased(first.Round, first.Index);
                 first.Round.Completion.TrySetResult();
             }
 

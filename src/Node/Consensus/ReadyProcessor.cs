@@ -36,6 +36,8 @@ internal sealed class ReadyProcessor(
     /// <summary>When a step is due even without new work, in milliseconds of the monotonic clock.</summary>
     public long DueMs => writer.HasFlushed ? 0 : Math.Min(Math.Min(commitMessages.DueMs, reads.DueMs), writer.CommitDueMs);
 
+    public TraceRecording? Trace => state.Trace;
+
     /// <summary>Delivers the messages whose sync has ended.</summary>
     public void BeginStep(RaftNode node)
     {
@@ -63,6 +65,7 @@ internal sealed class ReadyProcessor(
             }
 
             writer.HandOff(ready);
+            Trace?.OnReady(ready);
             if (wait != DiskWait.None)
             {
                 writer.WaitForDisk(wait);
@@ -195,6 +198,7 @@ internal sealed class ReadyProcessor(
         for (int i = 0; i < messages.Count; i++)
         {
             marks.AddTo(messages[i]);
+            Trace?.OnSending(messages[i]);
         }
 
         if (messages.Count > 0)

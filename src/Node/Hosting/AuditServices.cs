@@ -61,6 +61,7 @@ internal static class AuditServices
             .Wrap<IBackupReadService>(static (inner, trail) => new AuditedBackupReadService(inner, trail))
             .Wrap<ILimitService>(static (inner, trail) => new AuditedLimitService(inner, trail))
             .Wrap<IRaftLogService>(static (inner, trail) => new AuditedRaftLogService(inner, trail))
+            .Wrap<IRequestTracer>(static (inner, trail) => new AuditedRequestTracer(inner, trail))
             .Wrap<IClientInspector>(static (inner, trail) => new AuditedClientInspector(inner, trail))
             .Wrap<INodeLogService>(static (inner, trail) => new AuditedNodeLogService(inner, trail))
             .Wrap<IClusterLogService>(static (inner, trail) => new AuditedClusterLogService(inner, trail))

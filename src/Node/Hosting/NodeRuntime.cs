@@ -304,7 +304,7 @@ internal sealed class NodeRuntime : IDisposable
             }
         }
 
-        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times, memory)
+        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times, state, memory)
         {
             Restore = restore,
             Rejected = OnRejected,

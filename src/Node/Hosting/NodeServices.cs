@@ -28,6 +28,7 @@ using WebEtcd.Node.Services.Browsing;
 using WebEtcd.Node.Services.Inspection;
 using WebEtcd.Node.Services.Locks;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Node.Services.Tracing;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Startup;
 using WebEtcd.Node.Tls;
@@ -290,6 +291,13 @@ internal static partial class NodeServices
         services.AddSingleton<NodeLogService>();
         services.AddSingleton<INodeLogService>(p => p.GetRequiredService<NodeLogService>());
         services.AddSingleton<IRaftLogService, RaftLogService>();
+        services.AddSingleton<IRequestTracer, RequestTracer>();
+        services.AddSingleton<TraceRecorder>();
+        services.AddSingleton(p =>
+        {
+            TraceRecorder recorder = p.GetRequiredService<TraceRecorder>();
+            return new OptionalPeerCall(PeerMethod.Trace, (request, _) => recorder.AnswerAsync(request));
+        });
         services.AddSingleton<IClientInspector, ClientInspector>();
         services.AddSingleton<WatcherCensus>();
         services.AddSingleton<WatcherFinder>();

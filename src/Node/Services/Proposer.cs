@@ -207,6 +207,7 @@ internal sealed class Proposer(
             Proposal proposal = tracker.Register(request, context.Cancellation, isForLeaderOnly);
             proposal.DelayedSince = delayedSince;
             proposal.QueuedSince = queuedSince;
+            state.Trace?.OnProposed(proposal);
             inbox.Post(proposal);
             result = await proposal.Completion;
             slowRequests?.OnWriteEnded(proposal, result);

@@ -95,13 +95,17 @@ public sealed class CallContext
         }
     }
 
-    private CallContext With(CallOrigin? origin, RunStep? step, bool isInternal, CancellationToken cancellation) => new()
+    /// <summary>A copy of this context without <see cref="AcceptsLocalState"/>.</summary>
+    public CallContext WithoutLocalState() => With(Origin, RunStep, IsInternal, Cancellation, keepsLocalState: false);
+
+    private CallContext With(
+        CallOrigin? origin, RunStep? step, bool isInternal, CancellationToken cancellation, bool keepsLocalState = true) => new()
     {
         Token = Token,
         AcceptsPassword = AcceptsPassword,
         CertificateUser = CertificateUser,
         RequireLeader = RequireLeader,
-        AcceptsLocalState = AcceptsLocalState,
+        AcceptsLocalState = AcceptsLocalState && keepsLocalState,
         IsFromPage = IsFromPage,
         IsAutomatic = IsAutomatic,
         ReadsInBursts = ReadsInBursts,

@@ -33,6 +33,9 @@ public sealed record Experiment(ExperimentKind Kind, int Node = 0, int Other = 0
 
     /// <summary>Maximum number of nodes in a playground.</summary>
     public const int MaxNodes = 5;
+
+    /// <summary>The key of <see cref="ExperimentKind.MissWrite"/>.</summary>
+    public const string StaleKey = "/playground/stale";
 }
 
 /// <summary>Kinds of experiments.</summary>
@@ -88,6 +91,9 @@ public enum ExperimentKind
 
     /// <summary>Connects two nodes by a link with a round trip of the given milliseconds; 0 ends the delay.</summary>
     SlowLink,
+
+    /// <summary>Cuts a node off, and then changes <see cref="Experiment.StaleKey"/> through another node.</summary>
+    MissWrite,
 }
 
 /// <summary>Result of an experiment.</summary>

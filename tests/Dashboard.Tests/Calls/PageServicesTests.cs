@@ -28,7 +28,7 @@ public sealed class PageServicesTests
         "IFollowService.get_Current", "IFollowService.CompareAsync", "IPlaygroundService.ReadAsync", "IBackupSchedule.get_State", "IPageTicketService.IssueAsync",
         "IClusterArchive.ReadSamplesAsync", "IClusterArchive.ReadEventsAsync", "ISlowRequestReader.ReadAsync", "IFindingSource.FindProblems",
         "IFindingSource.Explain", "IBusiestService.ReadAsync", "ILimitService.ListAsync", "ICredentialService.ListTokensAsync",
-        "IBackupReadService.ListAsync", "IBackupReadService.CompareAsync", "IClientInspector.FindWatchersAsync",
+        "IBackupReadService.ListAsync", "IBackupReadService.CompareAsync", "IClientInspector.FindWatchersAsync", "IRequestTracer.TraceRangeAsync",
     ];
 
     /// <summary>All service interfaces, found by reflection, so that new ones are tested too.</summary>

@@ -42,6 +42,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddSingleton<IClusterService>(Members);
         Services.AddSingleton<IMaintenanceService>(Upkeep);
         Services.AddSingleton<IRaftLogService>(Log);
+        Services.AddSingleton<IRequestTracer>(new FakeRequestTracer(Keys));
         Services.AddSingleton<IClientInspector>(Clients);
         Services.AddSingleton<IAuthService>(Auth);
         Services.AddSingleton<IAccessService>(Access);

@@ -1,3 +1,5 @@
+using WebEtcd.Dashboard.Pages.Traces;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Playground;
@@ -70,7 +72,31 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
                 + "It comes back empty, catches up as a learner, and votes again. After two replacements in a day, the leader leaves the next one to you.",
             3,
             rows => [new(ExperimentKind.Damage, FollowerOf(rows))]),
+        new(
+            "outrun",
+            "Outrun a follower",
+            "Each sync of one follower's WAL takes 500 ms longer. Press Put and trace. The leader commits as soon as a quorum has synced the entry, "
+                + "so the client has its response long before the slow follower acknowledges.",
+            3,
+            rows => [new(ExperimentKind.Slow, FollowerOf(rows), Amount: 500)])
+        {
+            Trace = new(TracedRequest.Put, "/playground/traced", "hello"),
+        },
+        new(
+            "stale",
+            "Read a stale value",
+            "The node that serves this page is cut off, and the others change a key from old to new. "
+                + "Trace a serializable read: the node answers from its own store, with the old value. "
+                + "Then trace a linearizable read: it needs the leader of a quorum, so it fails after some seconds.",
+            3,
+            rows => [new(ExperimentKind.MissWrite, rows.First(row => row.Serves).Node.Number)])
+        {
+            Trace = new(TracedRequest.SerializableRead, Experiment.StaleKey),
+        },
     ];
+
+    /// <summary>The request that the lesson offers to trace; null for none.</summary>
+    public TraceDraft? Trace { get; init; }
 
     /// <summary>The experiments that end all disturbances. A damaged member is replaced by hand only if no other disturbance holds the leader back.</summary>
     public static IReadOnlyList<Experiment> Repair(PlaygroundView view) => RepairDisturbances(view) is { Count: > 0 } repairs
@@ -100,6 +126,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
         _ when AwaitHealing(view) is { } refusal => refusal,
         _ when LeaderOf(rows) == 0 || !rows.All(row => row.HasLeader) => "Wait until all nodes follow a leader.",
         _ when rows.Count(row => row.Votes) < MinVoters => $"This lesson needs {MinVoters} voters.",
+        _ when Trace is not null && !rows.Any(row => row is { Serves: true, Votes: true }) => "Open this page on a voter.",
         _ => null,
     };
 

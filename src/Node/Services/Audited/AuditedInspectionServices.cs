@@ -1,4 +1,6 @@
 using WebEtcd.Node.Audit;
+using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -45,6 +47,16 @@ internal sealed class AuditedRaftLogService(IRaftLogService inner, AuditTrail tr
 {
     public ValueTask<RaftLogPage> ReadAsync(RaftLogQuery query, CallContext context) =>
         trail.ReadAsync("ReadRaftLog", query, context, inner.ReadAsync);
+}
+
+/// <summary>The traced request has its own line, like that of any client.</summary>
+internal sealed class AuditedRequestTracer(IRequestTracer inner, AuditTrail trail) : IRequestTracer
+{
+    public IAsyncEnumerable<RequestTrace> TraceRangeAsync(RangeRequest request, CallContext context) =>
+        trail.ReadStreamAsync("TraceRequest", request, context, inner.TraceRangeAsync);
+
+    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context) =>
+        trail.ReadStreamAsync("TraceRequest", request, context, inner.TracePutAsync);
 }
 
 internal sealed class AuditedClientInspector(IClientInspector inner, AuditTrail trail) : IClientInspector

@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Dashboard.Sequences;
 using WebEtcd.Logic.Elections;
 using WebEtcd.Shared.Observation;
 
@@ -46,14 +47,15 @@ public sealed class SequenceDiagramTests
     [Fact]
     public void The_parts_of_an_arrow_join_and_end_at_its_receiver()
     {
-        SequenceArrow[] arrows = [new(2, 4, 1, 3, "ask", false), new(2, 0, 1, 2, "ask", false), new(2, 3, 1, 9, "ask", false)];
+        LaneArrow[] arrows = [new(2, 4, 0, 2, "ask"), new(2, 0, 0, 1, "ask"), new(2, 3, 0, -1, "ask")];
         Assert.Empty(Parts(1));
         Assert.Equal([(0, 1, false), (0, 0.7, false)], Parts(2));
         Assert.Equal([(1, 2, true)], Parts(3));
         Assert.Empty(Parts(4));
+        Assert.Equal([(1.35, 2, true)], Parts(3, shapeLane: 1));
 
-        (double, double, bool)[] Parts(int step) =>
-            [.. ArrowPart.Below(step, arrows, id => id == 9 ? -1 : (int)id - 1).Select(part => (part.FromLane, Math.Round(part.ToLane, 3), part.Arrives))];
+        (double, double, bool)[] Parts(int step, int shapeLane = 0) =>
+            [.. ArrowPart.Below(step, arrows, _ => shapeLane).Select(part => (part.FromLane, Math.Round(part.ToLane, 3), part.Arrives))];
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class AuditJourneyTests(ChromiumFixture chromium)
             }
 
             string[] lines = await File.ReadAllLinesAsync(file);
-            Assert.Equal(["dashboard 127.0.0.1 Txn put audited", "dashboard 127.0.0.1 RoleAdd"], lines.Select(Describe));
+            Assert.Equal(["dashboard 127.0.0.1 Txn put audited", "dashboard 127.0.0.1 Put", "dashboard 127.0.0.1 RoleAdd"], lines.Select(Describe));
         }
         finally
         {
@@ -42,6 +42,8 @@ public sealed class AuditJourneyTests(ChromiumFixture chromium)
         await page.Locator("textarea[name=value]").FillAsync("1");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();
         await Expect(page.Locator("pre.value")).ToHaveTextAsync("1");
+        await window.GoAsync("/ui/raft");
+        await new TraceForm(page).TraceAsync("Put", "traced");
         await window.GoAsync("/ui/users?show=roles&new=1");
         await page.Locator("input[name=name]").FillAsync("app");
         await page.GetByRole(AriaRole.Button, new() { Name = "Add" }).ClickAsync();

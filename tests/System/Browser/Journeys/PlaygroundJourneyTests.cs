@@ -63,6 +63,35 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".change__place").First).ToBeVisibleAsync();
     }
 
+    [Fact]
+    public async Task Lessons_trace_a_slow_follower_and_a_stale_read()
+    {
+        await using Visit visit = await Visit.StartAsync(chromium);
+        await visit.GoToAsync("follower");
+        TraceForm form = new(visit.Page);
+        await visit.ClickAsync("Outrun a follower");
+        await Expect(visit.Notes).ToContainTextAsync("takes 500 ms longer");
+        await form.TraceAsync("Put");
+        await Expect(form.Card).ToContainTextAsync("The quorum did not wait for it");
+        await visit.ShootAsync("outrun");
+        await visit.RepairAsync();
+
+        await visit.ClickAsync("Read a stale value");
+        await Expect(visit.Notes).ToContainTextAsync("from old to new");
+        await form.TraceAsync("Serializable read");
+        await Expect(form.Fact("Value")).ToHaveTextAsync("old");
+        await form.TraceAsync("Linearizable read");
+        await Expect(form.Card.Locator(".trace__summary--failed")).ToContainTextAsync("got no read index");
+        await Expect(form.Card.Locator(".trace__gap")).ToContainTextAsync("did not report");
+        await visit.ShootAsync("stale");
+        await visit.Window.AssertCleanAsync("a failed read");
+
+        await visit.RepairAsync();
+        await form.TraceAsync("Serializable read");
+        await form.TraceAsync("Linearizable read");
+        await Expect(form.Fact("Value")).ToHaveTextAsync("new");
+    }
+
     private static async Task KillTheLeaderAsync(Visit visit)
     {
         IPage page = visit.Page;

@@ -83,6 +83,7 @@ internal sealed class DemoNode : INodeUnderTest
         FakeArchive archive = new();
         Outages outages = new();
         builder.Services.AddSingleton(outages.Before<IKeyValueService>(keys));
+        builder.Services.AddSingleton<IRequestTracer>(new FakeRequestTracer(keys));
         builder.Services.AddSingleton(outages.Before<IKeyBrowserService>(new FakeKeyBrowserService(store)));
         builder.Services.AddSingleton(outages.Before<IChangeLogService>(new FakeChangeLogService(store)));
         builder.Services.AddSingleton(outages.Before<IQueueBrowserService>(new FakeQueueBrowserService(store)));

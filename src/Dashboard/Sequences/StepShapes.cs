@@ -1,4 +1,4 @@
-namespace WebEtcd.Dashboard.Pages.Elections;
+namespace WebEtcd.Dashboard.Sequences;
 
 /// <summary>SVG paths around the point 0 0, one for each kind of step, so that steps can be told apart without colours.</summary>
 internal static class StepShapes
@@ -13,8 +13,12 @@ internal static class StepShapes
         "refuses" => "M0 -8 a8 8 0 1 0 .01 0Z M-3.2 -3.2 3.2 3.2 M3.2 -3.2 -3.2 3.2",
         "steps-down" => "M0 7.5 L8 -6.5 H-8 Z",
         "gives-up" => "M-6 -6 H6 V6 H-6 Z M-3 -3 3 3 M3 -3 -3 3",
-        "transfer" => "M0 -8 8 0 0 8 -8 0 Z",
-        "follows" => "M0 -5.5 a5.5 5.5 0 1 0 .01 0Z",
+        "transfer" or "commits" => "M0 -8 8 0 0 8 -8 0 Z",
+        "follows" or "responds" => "M0 -5.5 a5.5 5.5 0 1 0 .01 0Z",
+        "appends" => "M-6 -6 H6 V6 H-6 Z M-3 0 H3 M0 -3 V3",
+
+        // A cylinder, for the store.
+        "applies" => "M-6.5 -4.5 a6.5 3 0 0 1 13 0 V4.5 a6.5 3 0 0 1 -13 0 Z M6.5 -4.5 a6.5 3 0 0 1 -13 0",
         "heard" => "M0 -3.5 a3.5 3.5 0 1 0 .01 0Z",
         _ => "M-5 -2.5 H5 V2.5 H-5 Z",
     };
