@@ -110,7 +110,7 @@ internal sealed class TraceStory
             _ when seen.Contains(ReadReleased) => $"{serving} was up to date, and refused the read itself.",
             _ when seen.Contains(ReadConfirmed) => $"{serving} had the read index, but was not seen to apply it.",
             _ when seen.Contains(HeartbeatSent) && !seen.Contains(ReadIndexSent) => "No quorum was seen to confirm the leader.",
-            _ when seen.Contains(ReadTaken) => $"{serving} got no read index from a leader, so its value may be stale.",
+            _ when seen.Contains(ReadTaken) => $"{serving} got no read index from a leader, so it cannot know whether its value is current.",
             _ => $"It was not seen to reach Raft on {serving}.",
         };
     }

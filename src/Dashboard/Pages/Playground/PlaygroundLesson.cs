@@ -76,7 +76,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
             "outrun",
             "Outrun a follower",
             "Each sync of one follower's WAL takes 500 ms longer. Press Put and trace. The leader commits as soon as a quorum has synced the entry, "
-                + "so the client has its response long before the slow follower acknowledges.",
+                + "and does not wait for the acknowledgement of the slow follower.",
             3,
             rows => [new(ExperimentKind.Slow, FollowerOf(rows), Amount: 500)])
         {

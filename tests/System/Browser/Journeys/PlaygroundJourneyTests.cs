@@ -72,7 +72,10 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await visit.ClickAsync("Outrun a follower");
         await Expect(visit.Notes).ToContainTextAsync("takes 500 ms longer");
         await form.TraceAsync("Put");
-        await Expect(form.Card).ToContainTextAsync("The quorum did not wait for it");
+        await Expect(form.Card).ToContainTextAsync("completed the quorum");
+
+        // The slow follower's acknowledgement is added when it comes.
+        await Expect(form.Card.Locator(".step", new() { HasText = "acknowledges the entry" })).ToHaveCountAsync(2);
         await visit.ShootAsync("outrun");
         await visit.RepairAsync();
 
