@@ -8,9 +8,9 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Playwright;
 
-if (args is not [string program, string folder])
+if (args is not [string program, string folder, .. string[] names])
 {
-    Console.Error.WriteLine("usage: build/pictures [FOLDER]");
+    Console.Error.WriteLine("usage: build/pictures [FOLDER [NAME...]]");
     return 2;
 }
 
@@ -55,19 +55,27 @@ async Task RunAsync()
     await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
     await TakeAsync(browser, cluster, "overview", "ui");
     await TakeAsync(browser, cluster, "wal", "ui/storage");
+    await TakeAsync(browser, cluster, "trace", await cluster.FindFollowerAsync() + "ui/raft", height: 1400, TracePutAsync);
     await cluster.KillLeaderAsync();
     await TakeAsync(browser, cluster, "elections", "ui/cluster", height: 1400);
     await stop.CancelAsync();
     await traffic;
 }
 
-async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page, int height = 800)
+// With an action, the picture has only the element that the action returns.
+async Task TakeAsync(
+    IBrowser browser, Cluster cluster, string name, string page, int height = 800, Func<IPage, Task<ILocator>>? action = null)
 {
+    if (names.Length > 0 && !names.Contains(name))
+    {
+        return;
+    }
+
     foreach (ColorScheme theme in new[] { ColorScheme.Light, ColorScheme.Dark })
     {
         await using IBrowserContext context = await browser.NewContextAsync(new BrowserNewContextOptions
         {
-            BaseURL = cluster.Address.ToString(),
+            BaseURL = new Uri(cluster.Address, page).GetLeftPart(UriPartial.Authority),
             ColorScheme = theme,
             ReducedMotion = ReducedMotion.Reduce,
             ViewportSize = new ViewportSize { Width = 1280, Height = height },
@@ -87,9 +95,28 @@ async Task TakeAsync(IBrowser browser, Cluster cluster, string name, string page
         await Task.Delay(TimeSpan.FromSeconds(4));
         await ThrowIfTroubledAsync(window, name);
         string path = Path.Combine(folder, $"{name}-{theme.ToString().ToLowerInvariant()}.png");
-        await window.ScreenshotAsync(new PageScreenshotOptions { Path = path });
+        ILocator? part = action is null ? null : await action(window);
+        await File.WriteAllBytesAsync(path, await (part?.ScreenshotAsync() ?? window.ScreenshotAsync()));
         Console.WriteLine($"{path}: {new FileInfo(path).Length / 1024} KiB");
     }
+}
+
+// The first traces include the time in which the nodes compile their code.
+static async Task<ILocator> TracePutAsync(IPage window)
+{
+    ILocator card = window.Locator(".trace");
+    await card.Locator("button:text-is('Put')").ClickAsync();
+    await card.Locator("input[name=trace-value]").FillAsync("off");
+    await card.Locator("input[name=trace-key]").FillAsync("/features/gift-cards");
+    await card.GetByText("Put and trace").ClickAsync();
+    foreach (string button in new[] { "Replace and trace", "Put and trace", "Put and trace" })
+    {
+        await card.GetByText(button).ClickAsync();
+        await Task.Delay(TimeSpan.FromSeconds(2));
+    }
+
+    await card.Locator(".trace__result + .trace__state:empty").WaitForAsync(new() { State = WaitForSelectorState.Attached });
+    return card;
 }
 
 // A busy machine makes disks slow and members late. Only the page Cluster is meant to show a failure, and only a past one.
@@ -162,6 +189,8 @@ internal sealed class Cluster(string program) : IDisposable
             _watches.AddRange(await http.GetStreamAsync($"api/v1/watch?key={folder}&prefix"), http);
         }
     }
+
+    public async Task<Uri> FindFollowerAsync() => AddressOf(await FindLeaderAsync() == 0 ? 1 : 0);
 
     /// <summary>Kills the leader, waits for the next one, and starts the killed node again.</summary>
     public async Task KillLeaderAsync()
