@@ -17,7 +17,7 @@ public sealed class InjectedBugTests(ITestOutputHelper output)
             "slow disks",
             "CommittedIsDurable"),
         ["rule 7: a vote needs no sync"] = new(
-            new("Batches/Batcher.cs", " || hard.Vote != _handedHardState.Vote", ""),
+            new("Batches/Batcher.cs", " || hard.Term != _handedHardState.Term || hard.Vote != _handedHardState.Vote", ""),
             "crash of a voter",
             "MoreThanOneLeader"),
         ["rule 9: a member campaigns before it has applied a change"] = new(
