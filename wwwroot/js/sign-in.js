@@ -14,7 +14,7 @@
   if (kept.from) {
     note.textContent = `${kept.from} stopped answering. Sign in on ${note.dataset.node} to go on${draft}.`;
   } else if (hasDrafts) {
-    note.textContent = "Sign in again to go on; your draft is kept.";
+    note.textContent = "Sign in again to continue; your draft is kept.";
   }
   note.hidden = note.textContent === "";
 

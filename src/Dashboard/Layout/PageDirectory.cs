@@ -60,9 +60,9 @@ internal static class PageDirectory
         new(Monitoring, "Slow requests", PageLinks.SlowRequests, "slow", "traces latency where time went sync quorum"),
         new(Monitoring, "Clients", PageLinks.Watchers, "clients", "watchers connections streams cancel slow") { Right = PageRight.Root },
         new(Monitoring, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },
-        new("Access", "Access", PageLinks.Users, "users", "users and roles authentication permissions passwords login"),
+        new("Access", "Access", PageLinks.Users, "users", "users and roles authentication rbac permissions passwords login"),
         new("Settings", "Settings", PageLinks.Settings, "settings", "configuration flags options limits version") { Right = PageRight.Root },
-        new("Follow", "Follow", PageLinks.Follow, "follow", "migrate migration source etcd copy take over fence lag") { Needs = typeof(IFollowService) },
+        new("Follow", "Follow", PageLinks.Follow, "follow", "migrate migration source etcd standby copy take over fence lag") { Needs = typeof(IFollowService) },
         new("Help", "Help", PageLinks.Help, "logs", "first steps start guide manual docs curl samples shortcuts") { IsMinor = true },
     ];
 

@@ -70,13 +70,13 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Why this copy refuses changes of keys; null if it forwards them, or is no copy.</summary>
     private protected string? CopyRefusal => Subject is RunningSource { HasOtherHistory: true }
         ? "The cluster was restored or replaced: start the console again."
-        : Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a copy: make changes at its source." : null;
+        : Copy is { ForwardsWrites: false } or { HasOtherHistory: true } ? "This cluster is a standby: make changes at its source." : null;
 
     /// <summary>Like <see cref="ClusterRefusal"/>, for keys, leases and compactions, which a copy changes only by forwarding.</summary>
     private protected string? WriteRefusal => ClusterRefusal ?? CopyRefusal;
 
     /// <summary>Like <see cref="ClusterRefusal"/>, for users, roles and other settings, which a copy never changes.</summary>
-    private protected string? SettingsRefusal => ClusterRefusal ?? (Copy is null ? null : "This cluster is a copy: make this change at its source.");
+    private protected string? SettingsRefusal => ClusterRefusal ?? (Copy is null ? null : "This cluster is a standby: make this change at its source.");
 
     /// <summary>Why one key cannot be written now; null if it can.</summary>
     private protected string? WriteRefusalFor(ReadOnlySpan<byte> key) => WriteRefusal ?? (IsMasked(key) ? Masks.Refusal.Message : null);

@@ -54,7 +54,7 @@ public sealed record TopologyLayout(
         TopologyNode[] nodes = [.. members.Select((member, i) => member with { X = places[i].X, Y = places[i].Y, ShortName = ShortNames.Of(names[i], names) })];
         TopologyLink[] links = [.. nodes.SelectMany((first, i) => nodes.Skip(i + 1).Select(second => new TopologyLink(first, second, "peer", "")))];
         string roles = string.Join(", ", nodes.Select(node => $"{node.Name} {node.Word}"));
-        return new TopologyLayout(width, height, nodes, links, [], $"The election as a moving picture. At its end: {roles}.");
+        return new TopologyLayout(width, height, nodes, links, [], $"Animation of the election. At its end: {roles}.");
     }
 
     /// <summary>The place of a link's switch, cross and label. That is its middle, unless another link crosses it there.</summary>
@@ -158,7 +158,7 @@ public sealed record TopologyLayout(
             _ when silence > TimeSpan.Zero && !staysBehind => $"no leader for {Units.Span(silence)}",
             { Raft.LeaderId: 0 } => "no leader",
             _ when progress is { State: "snapshot", SnapshotBytes: > 0 } => $"snapshot {Units.Percent(100.0 * progress.SnapshotBytesSent / progress.SnapshotBytes)}",
-            _ when progress is { State: "snapshot" } => "receives a snapshot",
+            _ when progress is { State: "snapshot" } => "receiving a snapshot",
             _ when progress is null && missing == 0 => "",
             { IsLearner: true, JoinsByItself: true } when missing == 0 => "votes soon",
             _ when JoinProgress.WasJustPromoted(view, member, now) => "just promoted",

@@ -98,7 +98,7 @@ public sealed record MetricBoard(DateTimeOffset End, MetricSpan Span, IReadOnlyL
             double[][] points = pointsOf(metric);
             double[][]? peaks = peaksOf?.Invoke(metric);
             return address.IsTogether
-                ? [new MetricSeries(metric.OverMembers == MetricFold.Sum ? "all together" : "most of all", null, MetricSampler.Together(points, metric, address.Span))
+                ? [new MetricSeries(metric.OverMembers == MetricFold.Sum ? "total" : "maximum", null, MetricSampler.Together(points, metric, address.Span))
                 {
                     Peaks = peaks is null ? null : MetricSampler.Together(peaks, metric, address.Span),
                 }]

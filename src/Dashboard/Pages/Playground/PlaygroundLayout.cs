@@ -32,7 +32,7 @@ internal static class PlaygroundLayout
         { Healing.IsRemoved: true } removed when removed.MemberId == node.MemberId =>
             node with { Role = "unknown", JoinWord = "removed", Note = removed.State == PlaygroundNodeState.Stopped ? "stopped" : "joins again" },
         { State: PlaygroundNodeState.Stopped } stopped =>
-            node with { Role = "down", JoinWord = null, Note = stopped.ExitCode is { } code ? $"ended with code {code}" : "", SlowDisk = null },
+            node with { Role = "down", JoinWord = null, Note = stopped.ExitCode is { } code ? $"exited with code {code}" : "", SlowDisk = null },
         { State: PlaygroundNodeState.Paused } => node with { Role = "paused", JoinWord = null, Note = "", SlowDisk = null },
         not null when node.Role == "unreachable" => node with { Role = "unknown", JoinWord = node.JoinWord ?? "starting", Note = "" },
         { SlowSyncMs: > 0 } slow => node with { SlowDisk = $"disk +{slow.SlowSyncMs} ms" },

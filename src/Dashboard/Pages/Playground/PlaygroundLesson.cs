@@ -40,7 +40,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
             "slow",
             "Slow a disk",
             "Writes begin, and each sync of the leader's WAL takes 150 ms longer. The last write stays fast, because the other disks are a quorum. "
-                + "Now click another member, and slow its disk too: once the fast disks are no majority, every write waits. "
+                + "Now click another member, and slow its disk too: once the fast disks are not a majority, every write waits. "
                 + "Within a minute, the leader hands leadership to a member with a fast disk.",
             3,
             rows => [new(ExperimentKind.Traffic, Amount: 50), new(ExperimentKind.Slow, LeaderOf(rows), Amount: 150)]),
@@ -55,7 +55,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
             "quorum",
             "Lose the quorum",
             "Writes begin, and so many nodes are killed that no majority is left. No member can be leader, and writes fail. "
-                + "After the repair, there is a leader again, and writes go on.",
+                + "After the repair, there is a leader again, and writes continue.",
             2,
             rows => [new(ExperimentKind.Traffic, Amount: 5), .. Victims(rows).Select(row => new Experiment(ExperimentKind.Kill, row.Node.Number))]),
         new(
@@ -68,7 +68,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
         new(
             "damage",
             "Damage a disk",
-            "A bit flips in a follower's WAL. The member finds it when it verifies its disk, which it does daily and now at once. The leader removes it. "
+            "A bit flips in a follower's WAL. The member finds it in a scrub, which normally runs daily and is started now. The leader removes it. "
                 + "It comes back empty, catches up as a learner, and votes again. After two replacements in a day, the leader leaves the next one to you.",
             3,
             rows => [new(ExperimentKind.Damage, FollowerOf(rows))]),

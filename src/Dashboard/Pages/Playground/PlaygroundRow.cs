@@ -46,7 +46,7 @@ public sealed record PlaygroundRow(PlaygroundNodeView Node, string Role, string 
 
     private static (string Role, string Word) StateOf(PlaygroundNodeView node, MemberView? member, ulong leader) => (node.State, member) switch
     {
-        (PlaygroundNodeState.Stopped, _) => ("unreachable", node.ExitCode is { } code ? $"ended with code {code}" : "killed"),
+        (PlaygroundNodeState.Stopped, _) => ("unreachable", node.ExitCode is { } code ? $"exited with code {code}" : "killed"),
         (PlaygroundNodeState.Paused, _) => ("unreachable", "paused"),
         (_, null or { Reachable: false }) => ("follower", "starting"),
         (_, { IsLearner: true }) => ("learner", "learner"),

@@ -28,33 +28,33 @@ internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
 
         api.MapPost("/leases", (LeaseRoutes routes, RestCall call) => routes.GrantAsync(call))
             .WithName("grantLease")
-            .WithSummary("Grants a lease. Writes attach keys to it with the parameter 'lease'.")
+            .WithSummary("Grants a lease. Writes attach keys to it with the 'lease' parameter.")
             .WithParameters(Number("ttl", "Seconds until the lease expires, unless it is renewed.", 60) with { IsRequired = true })
             .WithResponse<LeaseBody>("The lease.");
 
         api.MapGet("/leases", (LeaseRoutes routes, RestCall call) => routes.ListAsync(call))
             .WithName("listLeases")
-            .WithSummary("Lists the leases and their seconds left, a page at a time.")
+            .WithSummary("Lists the leases and their remaining TTL, a page at a time.")
             .WithParameters(Number("limit", $"Number of leases on a page, 1 to {MaxLimit}; default {DefaultLimit}."), Cursor)
             .WithResponse<LeaseListBody>("The page, with 'next' if more pages follow.");
 
         api.MapPost("/leases/{id}/renew", (LeaseRoutes routes, RestCall call) => routes.RenewAsync(call))
             .WithName("renewLease")
-            .WithSummary("Gives a lease its whole time again.")
+            .WithSummary("Renews a lease for its full TTL.")
             .WithParameters(id)
             .WithResponse<LeaseBody>("The lease; 404 if it has ended.");
 
         api.MapGet("/leases/{id}", (LeaseRoutes routes, RestCall call) => routes.ReadAsync(call))
             .WithName("getLease")
-            .WithSummary("Reads a lease: its seconds left, and its keys.")
+            .WithSummary("Reads a lease: its remaining TTL and its keys.")
             .WithParameters(id, Flag("keys", "With false, the keys are left out."))
             .WithResponse<LeaseBody>("The lease; 404 if it has ended.");
 
         api.MapDelete("/leases/{id}", (LeaseRoutes routes, RestCall call) => routes.RevokeAsync(call))
             .WithName("revokeLease")
-            .WithSummary("Ends a lease, and deletes its keys.")
+            .WithSummary("Revokes a lease, and deletes its keys.")
             .WithParameters(id, Note)
-            .WithResponse<RevokedLeaseBody>("The lease that has ended.");
+            .WithResponse<RevokedLeaseBody>("The revoked lease.");
 
         api.MapMethods("/leases/{**other}", ["GET", "POST", "DELETE"], RefuseOtherPathAsync)
             .WithMetadata(RouteTrait.ChecksOwnParameters)

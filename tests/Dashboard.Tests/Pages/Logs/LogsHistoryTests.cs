@@ -39,7 +39,7 @@ public sealed class LogsHistoryTests : IAsyncDisposable
         Assert.Equal((Views.Start.AddSeconds(340 - 900), Views.Start.AddSeconds(340)), (_context.Logs.Asked?.Since, _context.Logs.Asked?.Until));
         Assert.Equal("line 340", page.Find(".log__text").TextContent.Trim());
         Assert.Empty(page.FindAll(".live"));
-        Assert.Equal("ui/logs?level=warn&span=15m&until=2026-03-01T12%3A05%3A40", page.FindAll("nav[aria-label='Least level'] a")[2].GetAttribute("href"));
+        Assert.Equal("ui/logs?level=warn&span=15m&until=2026-03-01T12%3A05%3A40", page.FindAll("nav[aria-label='Minimum level'] a")[2].GetAttribute("href"));
         Assert.Equal("ui/logs?span=15m&until=2026-03-01T12%3A00%3A41", page.Find(".log-older a").GetAttribute("href"));
     }
 

@@ -113,8 +113,8 @@ public sealed class PlaygroundTests : IAsyncDisposable
         Choice(page, "Disk of infra0", "+100 ms").Click();
         page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Disk of infra0", "+100 ms").GetAttribute("aria-pressed")), DashboardContext.Patience);
         page = _context.Open<ClusterPage>("/ui/cluster");
-        Choice(page, "Values a second", "50 a second").Click();
-        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Values a second", "50 a second").GetAttribute("aria-pressed")), DashboardContext.Patience);
+        Choice(page, "Writes per second", "50 per second").Click();
+        page.WaitForAssertion(() => Assert.Equal("true", Choice(page, "Writes per second", "50 per second").GetAttribute("aria-pressed")), DashboardContext.Patience);
         page.FindAll("button").Single(button => button.TextContent == "Repair everything").Click();
         page.WaitForAssertion(() => Assert.Empty(page.FindAll(".link[data-state=broken]")), DashboardContext.Patience);
         page.WaitForAssertion(() => Assert.Equal(5, page.FindAll(".lessons__notes li").Count));

@@ -92,7 +92,7 @@ public sealed class RaftLogTests : IAsyncDisposable
     {
         _context.Log.Failure = EtcdErrors.PermissionDenied;
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");
-        Assert.Contains("you need the role root", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("you need the root role", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".table--log"));
 
         // One step, because the page also retries by itself, which removes the button.

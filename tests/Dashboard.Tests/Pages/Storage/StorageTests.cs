@@ -61,7 +61,7 @@ public sealed class StorageTests : IAsyncDisposable
         IRenderedComponent<StorageRows> rows = _context.Render<StorageRows>(parameters =>
             parameters.Add(row => row.View, view).Add(row => row.Now, Views.Start));
         Assert.Collection(
-            rows.FindAll(".fact").Select(fact => fact.TextContent).Where(text => text.Contains("Verified", StringComparison.Ordinal)),
+            rows.FindAll(".fact").Select(fact => fact.TextContent).Where(text => text.Contains("Last scrub", StringComparison.Ordinal)),
             sound => Assert.Contains("no damage", sound, StringComparison.Ordinal),
             damaged => Assert.Contains("damaged", damaged, StringComparison.Ordinal),
             unreadable => Assert.Contains("failed", unreadable, StringComparison.Ordinal),

@@ -94,7 +94,7 @@ public sealed class WatchersTests : IAsyncDisposable
     {
         _context.Clients.Failure = EtcdErrors.PermissionDenied;
         IRenderedComponent<WatchersPage> page = _context.Open<WatchersPage>("/ui/watchers");
-        Assert.Contains("you need the role root", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("you need the root role", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll("table"));
     }
 

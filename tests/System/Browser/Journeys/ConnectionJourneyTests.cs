@@ -28,7 +28,7 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
 
         await node.KillAsync();
         await cluster.RestartAsync(node);
-        await Expect(page.Locator("#moved")).ToHaveTextAsync("Sign in again to go on; your draft is kept.");
+        await Expect(page.Locator("#moved")).ToHaveTextAsync("Sign in again to continue; your draft is kept.");
         await ClusterUsers.SignInAsync(page);
         await Expect(page.Locator("textarea[name=value]")).ToHaveValueAsync("half written");
         Assert.DoesNotContain("Exception", cluster.Output, StringComparison.Ordinal);

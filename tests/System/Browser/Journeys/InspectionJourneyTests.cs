@@ -123,11 +123,11 @@ public sealed class InspectionJourneyTests(ChromiumFixture chromium)
 
         await using Window plain = await SignInAsync(node, "plain", "ppw");
         await plain.GoAsync("/ui/raft");
-        await Assertions.Expect(plain.Page.Locator("[role=alert]").First).ToContainTextAsync("you need the role root");
+        await Assertions.Expect(plain.Page.Locator("[role=alert]").First).ToContainTextAsync("you need the root role");
         await Assertions.Expect(plain.Page.Locator(".table--log")).ToHaveCountAsync(0);
         await plain.AssertCleanAsync("the log, refused");
         await plain.GoAsync("/ui/watchers");
-        await Assertions.Expect(plain.Page.Locator("[role=alert]").First).ToContainTextAsync("you need the role root");
+        await Assertions.Expect(plain.Page.Locator("[role=alert]").First).ToContainTextAsync("you need the root role");
         await plain.AssertCleanAsync("the watchers, refused");
         await plain.GoAsync("/ui/txn?then=put%20k%20v");
         await plain.Page.GetByRole(AriaRole.Button, new() { Name = "Run transaction", Exact = true }).ClickAsync();

@@ -64,7 +64,7 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
         foreach (string address in new[] { "/ui/raft", "/ui/watchers" })
         {
             await user.Window.GoAsync(address);
-            await Expect(page.Locator("main [role=alert]")).ToContainTextAsync("you need the role root");
+            await Expect(page.Locator("main [role=alert]")).ToContainTextAsync("you need the root role");
             await Expect(page.Locator("main .table--log, main [aria-label='Open watches']")).ToHaveCountAsync(0);
         }
 
