@@ -31,6 +31,7 @@
   const refusals = 2;
   const readyMs = 300;
   const slowStartMs = 5000;
+  const reconnectMs = 30000;
 
   document.getElementById("connection-reload").addEventListener("click", reload);
   document.getElementById("error-reload").addEventListener("click", reload);
@@ -137,6 +138,7 @@
   // answered: before that, the browser may have had no network.
   async function tryOthers(loss) {
     let openRequest = null;
+    let answersSince = 0;
     const ownNodeAnswers = () => (openRequest ??= askOwnNode().finally(() => { openRequest = null; }));
     let found = findOther();
     // The timeout of a silent node runs during the wait below.
@@ -144,11 +146,21 @@
     await Promise.race([wait(ownNodeMs), gone(loss)]);
     while (lostAt === loss) {
       const member = await found;
-      const stays = member && await ownNodeAnswers();
+      const stays = (member || webetcdActions.isConnected()) && await ownNodeAnswers();
       if (lostAt !== loss) {
         return;
       }
+      answersSince = stays ? answersSince || Date.now() : 0;
       if (stays) {
+        // Blazor reports no reconnection for a socket that has outlasted a pause.
+        if (webetcdActions.isConnected()) {
+          reconnectionHandler.onConnectionUp();
+          return;
+        }
+        if (Date.now() - answersSince > reconnectMs) {
+          loadAgain(stays);
+          return;
+        }
         await wait(1000);
         found = findOther();
         continue;

@@ -12,6 +12,21 @@ namespace WebEtcd.SystemTests.Browser.Journeys;
 public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
 {
     [Fact]
+    public async Task The_banner_goes_when_the_socket_has_outlasted_a_pause()
+    {
+        await using DemoNode node = await DemoNode.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/leases");
+        await page.EvaluateAsync(
+            "() => { window.realFetch = fetch; window.fetch = () => Promise.reject(new Error()); webetcd.expectLoss(); }");
+        await Expect(page.Locator("#connection")).ToBeVisibleAsync();
+        await page.EvaluateAsync("() => { window.fetch = realFetch; }");
+        await Expect(page.Locator("#connection")).ToBeHiddenAsync();
+        Assert.True(await page.EvaluateAsync<bool>("() => 'realFetch' in window"));
+    }
+
+    [Fact]
     public async Task An_ended_session_asks_for_a_sign_in_and_keeps_the_draft()
     {
         await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 1, Flags = ["--bcrypt-cost=4"] });
@@ -34,8 +49,10 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
         Assert.DoesNotContain("Exception", cluster.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_page_stays_on_a_member_that_answers_however_long_it_takes_to_reconnect()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_page_stays_on_a_member_that_answers_and_reloads_only_if_reconnecting_hangs(bool hangs)
     {
         await using var cluster = ServerCluster.Prepare(new ClusterOptions { Size = 2 });
         await cluster.StartAsync();
@@ -59,7 +76,15 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
         link.Restore();
         link.LetBrowserNotice();
         await Eventually.TrueAsync("three probes", () => Task.FromResult(Volatile.Read(ref probes) >= 3 && held.Task.IsCompleted));
-        await (await held.Task).ContinueAsync();
+        if (hangs)
+        {
+            await page.EvaluateAsync("() => { let now = Date.now(); Date.now = () => now += 60000; }");
+        }
+        else
+        {
+            await (await held.Task).ContinueAsync();
+        }
+
         await Expect(page.Locator("#connection")).ToBeHiddenAsync();
         Assert.Equal(link.Address.Port, new Uri(page.Url).Port);
     }
