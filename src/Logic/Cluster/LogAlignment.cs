@@ -5,11 +5,12 @@ namespace WebEtcd.Logic.Cluster;
 /// <summary>
 /// Aligns the log indexes of the members to the moment of the leader's report. Reports differ in age,
 /// so side by side they would show a follower ahead of its leader, or a commit without a quorum.
-/// Each resulting index is one that its member has reached. For display only.
+/// A commit proves that a quorum has synced. Until the reports name that quorum, the voters that are
+/// furthest ahead stand for it. For display only.
 /// </summary>
 public static class LogAlignment
 {
-    /// <summary>Members that are unreachable or in another term keep their own figures.</summary>
+    /// <summary>Members that are unreachable or in another term keep their figures, unless the quorum needs them.</summary>
     public static ClusterView Of(ClusterView view)
     {
         if (view.FindLeader() is not { Reachable: true, Raft.Role: "leader" } leader)
@@ -22,11 +23,30 @@ public static class LogAlignment
         // A snapshot cannot be shown at an earlier index, and proves that its entries are committed.
         ulong commit = Math.Max(leader.Raft.CommitIndex, view.Members.Where(IsInTerm).Max(SnapshotIndexOf));
         RaftView lead = leader.Raft with { CommitIndex = commit, LastIndex = Math.Max(leader.Raft.LastIndex, commit) };
+        MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
+        HashSet<ulong> quorum = [.. voters
+            .OrderByDescending(member => (Math.Min(KnownSyncedOf(member), commit), IsInTerm(member)))
+            .Take((voters.Length / 2) + 1)
+            .Select(member => member.MemberId)];
         IEnumerable<MemberView> members = view.Members
             .Select(member => member.MemberId == leader.MemberId ? member with { Raft = lead } : member)
-            .Select(member => IsInTerm(member) ? Align(member, lead) : member);
+            .Select(member => IsInTerm(member) ? Align(member, lead) : member)
+            .Select(member => quorum.Contains(member.MemberId) ? WithSynced(member, commit) : member);
         return view with { Members = [.. members] };
+
+        ulong KnownSyncedOf(MemberView member) => Math.Max(
+            Replication.ProgressOf(leader, member)?.Match ?? 0,
+            IsInTerm(member) ? member.Storage.Wal?.SyncedIndex ?? member.Raft.LastIndex : 0);
     }
+
+    private static MemberView WithSynced(MemberView member, ulong index) => member with
+    {
+        Raft = member.Raft with { LastIndex = Math.Max(member.Raft.LastIndex, index) },
+        Storage = member.Storage with
+        {
+            Wal = member.Storage.Wal is { } wal ? wal with { SyncedIndex = Math.Max(wal.SyncedIndex, index) } : null,
+        },
+    };
 
     private static ulong SnapshotIndexOf(MemberView member) =>
         Math.Max(member.Storage.LastCheckpointIndex, member.Storage.Wal?.TakingIndex ?? 0);

@@ -7,6 +7,45 @@ namespace WebEtcd.Logic.Tests.Cluster;
 /// <summary>In the leader's report, entry 1204 is the last one, and all members have acknowledged it.</summary>
 public sealed class LogAlignmentTests
 {
+    [Theory]
+    [InlineData(3)]
+    [InlineData(4)]
+    [InlineData(5)]
+    public void Reports_of_any_age_show_nothing_that_Raft_forbids(int size)
+    {
+        for (int seed = 0; seed < 500; seed++)
+        {
+            var random = new Random(seed);
+            ClusterView view = Views.Cluster(size);
+            for (ulong id = 1; id <= (ulong)size; id++)
+            {
+                ulong index = Below(1250);
+                view = view.With(id, At(index)).With(id, member => member with
+                {
+                    IsLearner = member.MemberId > 2 && random.Next(4) == 0,
+                    Raft = member.Raft with { Progress = [.. member.Raft.Progress.Select(item => item with { Match = Below(index) })] },
+                    Storage = member.Storage with
+                    {
+                        LastCheckpointIndex = Below(index),
+                        Wal = member.Storage.Wal! with { SyncedIndex = Below(index) },
+                    },
+                });
+            }
+
+            view = LogAlignment.Of(view);
+            ulong commit = view.Members[0].Raft.CommitIndex;
+            MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
+            Assert.True(voters.Count(member => member.Storage.Wal!.SyncedIndex >= commit) > voters.Length / 2, $"seed {seed}");
+            foreach (MemberView shown in view.Members)
+            {
+                Assert.InRange(shown.Raft.AppliedIndex, shown.Storage.LastCheckpointIndex, shown.Raft.CommitIndex);
+                Assert.True(shown.Raft.CommitIndex <= commit, $"seed {seed}");
+            }
+
+            ulong Below(ulong limit) => limit - (ulong)random.Next(30);
+        }
+    }
+
     [Fact]
     public void A_newer_report_does_not_put_a_follower_ahead_of_its_leader()
     {
@@ -46,7 +85,7 @@ public sealed class LogAlignmentTests
     {
         ClusterView view = Views.Cluster(3).With(2, At(1212))
             .With(2, member => member with { Storage = member.Storage with { LastCheckpointIndex = 1210 } });
-        Assert.Equal([1210, 1204, 1210, 1204], IndexesOf(view, 1));
+        Assert.Equal([1210, 1210, 1210, 1204], IndexesOf(view, 1));
         Assert.Equal([1210, 1210, 1210, 1210], IndexesOf(view, 2));
     }
 
