@@ -26,6 +26,7 @@ internal sealed class RequestTracer(
     TimeProvider time) : IRequestTracer
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan SlowStart = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan CollectInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan MaxWaitForLateEvents = TimeSpan.FromSeconds(5);
 
@@ -34,6 +35,20 @@ internal sealed class RequestTracer(
 
     public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context) =>
         TraceAsync(TracedRequest.Put, request, context);
+
+    /// <summary>Other requests fill the recordings during a slow start, so the members that answered start again.</summary>
+    internal static async Task<MemberTrace[]> StartAllAsync(
+        IEnumerable<MemberTrace> members, Func<MemberTrace, Task<MemberTrace>> start, Func<TimeSpan> elapsed, Action restartOwn)
+    {
+        MemberTrace[] started = await Task.WhenAll(members.Select(start));
+        if (elapsed() < SlowStart)
+        {
+            return started;
+        }
+
+        restartOwn();
+        return await Task.WhenAll(started.Select(member => member.Coverage == TraceCoverage.Full ? start(member) : Task.FromResult(member)));
+    }
 
     private static TraceSubject SubjectOf(TraceRecording recording) => recording.Round is { Requests: > 0 } round
         ? new TraceSubject { ReadContext = unchecked(round.LastContext - round.Requests + 1) }
@@ -48,13 +63,17 @@ internal sealed class RequestTracer(
         IReadOnlyList<MemberRecord> members = machine.Membership.Members;
         try
         {
+            MemberTrace[] started = await StartAllAsync(
+                members.Select(member => new MemberTrace(member.Id, !member.IsLearner, TraceCoverage.Full, [])),
+                member => StartAsync(session, member, start),
+                () => session.Recording.Now,
+                () => session = session with { Recording = recorder.Start(id, start.PutBytes) });
             await using var watcher = new TraceWatcher(session.Recording);
             if (request is PutRequest put)
             {
                 await watcher.StartAsync(watches, put.Key, context);
             }
 
-            MemberTrace[] started = await Task.WhenAll(members.Select(member => StartAsync(session, member, start)));
             var empty = new RequestTrace(kind, headers.MemberId, started);
 
             // On the caller's thread, the time of the response would include the rendering of its page.
@@ -113,17 +132,16 @@ internal sealed class RequestTracer(
         return trace with { AnsweredAt = answeredAt, HasOtherVoters = !areSame };
     }
 
-    private async Task<MemberTrace> StartAsync(Session session, MemberRecord member, TraceStart start)
+    private async Task<MemberTrace> StartAsync(Session session, MemberTrace trace, TraceStart start)
     {
-        var trace = new MemberTrace(member.Id, !member.IsLearner, TraceCoverage.Full, []);
-        if (member.Id == headers.MemberId)
+        if (trace.Id == headers.MemberId)
         {
             return trace;
         }
 
         TimeSpan askedAt = session.Recording.Now;
         var call = new TraceCall { TraceId = session.Id, Start = start };
-        PeerAnswer<TraceReport> answer = await Task.Run(() => AskAsync(member.Id, call, session.Cancellation)).ConfigureAwait(false);
+        PeerAnswer<TraceReport> answer = await Task.Run(() => AskAsync(trace.Id, call, session.Cancellation)).ConfigureAwait(false);
         return answer.Value is null
             ? trace with { Coverage = answer.IsEarlierRelease ? TraceCoverage.EarlierRelease : TraceCoverage.Silent }
             : trace with { StartedAfter = askedAt, StartedBefore = session.Recording.Now };

@@ -14,6 +14,23 @@ public sealed class RequestTracerTests
 {
     private static PutRequest Put => new() { Key = AuthNode.Bytes("/a"), Value = AuthNode.Bytes("1") };
 
+    [Theory]
+    [InlineData(10, "2 3")]
+    [InlineData(1500, "2 3 1 2")]
+    public async Task Only_a_slow_start_is_repeated_and_without_the_silent_member(int elapsedMs, string expected)
+    {
+        List<ulong> starts = [];
+        MemberTrace[] members = [new(2, true, TraceCoverage.Full, []), new(3, true, TraceCoverage.Full, [])];
+        await RequestTracer.StartAllAsync(members, StartAsync, () => TimeSpan.FromMilliseconds(elapsedMs), () => starts.Add(1));
+        Assert.Equal(expected, string.Join(' ', starts));
+
+        Task<MemberTrace> StartAsync(MemberTrace member)
+        {
+            starts.Add(member.Id);
+            return Task.FromResult(member.Id == 3 ? member with { Coverage = TraceCoverage.Silent } : member);
+        }
+    }
+
     [Fact]
     public async Task A_put_among_equal_ones_has_its_own_revision_and_leaves_no_recording()
     {
