@@ -18,6 +18,12 @@ public static class Replication
     /// <summary>Entries of the leader that a member has neither acknowledged nor reported in its own view; null when unknown.</summary>
     public static ulong? EntriesMissing(MemberView? leader, MemberView member) =>
         leader is not null && EntriesBehind(leader, member) is { } unacknowledged
-            ? Math.Min(unacknowledged, leader.Raft.LastIndex - Math.Min(leader.Raft.LastIndex, member.Raft.LastIndex))
+            ? Math.Min(unacknowledged, leader.Raft.LastIndex - Math.Min(leader.Raft.LastIndex, SharedIndexOf(leader, member)))
             : null;
+
+    /// <summary>Unless the member replicates from this leader, its uncommitted entries may be of an earlier one.</summary>
+    private static ulong SharedIndexOf(MemberView leader, MemberView member) =>
+        member.Raft.Term == leader.Raft.Term && ProgressOf(leader, member) is { State: "replicate" }
+            ? member.Raft.LastIndex
+            : Math.Min(member.Raft.CommitIndex, member.Raft.LastIndex);
 }

@@ -46,6 +46,19 @@ public sealed class LogAlignmentTests
         }
     }
 
+    [Theory]
+    [InlineData("replicate", 2UL, 0UL)]
+    [InlineData("replicate", 1UL, 54UL)]
+    [InlineData("probe", 2UL, 54UL)]
+    public void Uncommitted_entries_of_a_former_leader_do_not_hide_its_lag(string state, ulong term, ulong missing)
+    {
+        var progress = new ProgressView { MemberId = 2, State = state };
+        ClusterView view = Views.Cluster(3)
+            .With(1, member => member with { Raft = member.Raft with { Progress = [progress] } })
+            .With(2, member => member with { Raft = member.Raft with { Term = term, CommitIndex = 1150, LastIndex = 1300 } });
+        Assert.Equal(missing, Replication.EntriesMissing(view.Members[0], view.Members[1]));
+    }
+
     [Fact]
     public void A_newer_report_does_not_put_a_follower_ahead_of_its_leader()
     {
