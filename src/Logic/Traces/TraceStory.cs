@@ -75,6 +75,7 @@ internal sealed class TraceStory
         bool hasNewLeader = !cause.IsOfClient && moment.Event.Term > 0 && (cause.Event.Peer == 0 || moment.Event.Term > cause.Event.Term);
         return moment.Kind switch
         {
+            _ when moment.Sending is { Event.Resends: > 0 } => $"Sending the entry to {name} repeatedly",
             _ when moment.Sending is not null => $"The messages between {Text.NamesOf([moment.Member, cause.Member])}",
             _ when hasNewLeader => "Waiting for a leader",
             _ when moment.Kind.IsArrival() => $"Waiting for {_nameOf(moment.Event.Peer)}, which did not report,",

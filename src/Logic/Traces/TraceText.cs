@@ -31,7 +31,9 @@ internal sealed class TraceText(RequestTrace trace, List<TraceMoment> timeline, 
     }
 
     /// <summary>The measurements and reasons of a step; empty for none.</summary>
-    public string DetailOf(TraceStep step) => string.Join(' ', step.Moments.DistinctBy(moment => moment.Kind).Select(DetailOf).OfType<string>());
+    public string DetailOf(TraceStep step) => string.Join(' ', step.Moments
+        .DistinctBy(moment => moment.Kind).Select(DetailOf).OfType<string>()
+        .Concat(step.Moments.Where(moment => moment.Event.Resends > 0).Select(DescribeResends)));
 
     public string NamesOf(IEnumerable<ulong> members) => MemberNames.Join(members.Select(nameOf).Order(StringComparer.Ordinal));
 
@@ -101,6 +103,9 @@ internal sealed class TraceText(RequestTrace trace, List<TraceMoment> timeline, 
             "It is the only voter, so no other member can have a newer value.",
         _ => null,
     };
+
+    private string DescribeResends(TraceMoment sending) =>
+        $"The entry was sent to {nameOf(sending.Event.Peer)} {Units.Count(sending.Event.Resends + 1UL)} times.";
 
     private string DescribeQuorum(TraceMoment decision)
     {

@@ -59,8 +59,9 @@ public enum TraceCoverage
 /// <param name="Peer">The other end of a message. For other events, the leader that the member knows.</param>
 /// <param name="Term">The term of the message or the member.</param>
 /// <param name="Number">A request ID, a read context, a heartbeat's number, or the revision after applying.</param>
+/// <param name="Resends">How often the leader sent the entry to this peer again.</param>
 public readonly record struct TraceEvent(
-    TraceEventKind Kind, TimeSpan At, ulong Peer = 0, ulong Term = 0, ulong Index = 0, ulong Number = 0);
+    TraceEventKind Kind, TimeSpan At, ulong Peer = 0, ulong Term = 0, ulong Index = 0, ulong Number = 0, uint Resends = 0);
 
 /// <summary>The numbers are part of the peer protocol.</summary>
 public enum TraceEventKind

@@ -51,6 +51,17 @@ public sealed class TraceStoryTests
     }
 
     [Fact]
+    public void A_resent_entry_is_named_and_its_wait_is_not_link_time()
+    {
+        TraceStory story = StoryOf(Change(Put(), Leader, member => member with
+        {
+            Events = [.. member.Events.Select(item => item is { Kind: EntrySent, Peer: 1 } ? item with { Resends = 2 } : item)],
+        }));
+        Assert.Equal("The entry was sent to n1 3 times.", story.Text.DetailOf(story.Steps[2]));
+        Assert.Equal("The messages between n1 and n2 took longest: about 30 ms of 48 ms.", story.Summary);
+    }
+
+    [Fact]
     public void Acknowledgements_that_wait_behind_the_sync_of_the_leader_are_counted_after_it()
     {
         MemberTrace leader = Member(Leader, At(11, Appended), At(21, AckReceived, 3), At(36, AckReceived, 1), At(37, Synced), At(37, Committed));

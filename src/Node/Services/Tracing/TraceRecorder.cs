@@ -23,7 +23,7 @@ internal sealed class TraceRecorder(ConsensusState state, ResponseHeaders header
     [
         .. report.Events
             .Select(row => new TraceEvent(
-                (TraceEventKind)row.Kind, TimeSpan.FromMicroseconds(row.Micros), row.Peer, row.Term, row.Index, row.Number))
+                (TraceEventKind)row.Kind, TimeSpan.FromMicroseconds(row.Micros), row.Peer, row.Term, row.Index, row.Number, row.Resends))
             .Where(item => Enum.IsDefined(item.Kind)),
     ];
 
@@ -100,6 +100,7 @@ internal sealed class TraceRecorder(ConsensusState state, ResponseHeaders header
             Term = item.Term,
             Index = item.Index,
             Number = item.Number,
+            Resends = item.Resends,
         }));
         return report;
     }

@@ -44,6 +44,11 @@ internal static class TraceSelection
             {
                 chosen.Add(hasId ? item : item with { Index = entry!.Value.Index });
             }
+            else if (item.Kind == EntrySent)
+            {
+                int first = chosen.FindIndex(other => (other.Kind, other.Peer, other.Term) == (EntrySent, item.Peer, item.Term));
+                chosen[first] = chosen[first] with { Resends = chosen[first].Resends + 1 };
+            }
         }
 
         return chosen;

@@ -11,6 +11,14 @@ public sealed class TraceSelectionTests
     private const ulong Id = 500;
 
     [Fact]
+    public void Resends_are_counted_for_each_peer()
+    {
+        TraceEvent sent = Of(EntrySent, 7, Id, peer: 2);
+        TraceEvent[] events = [sent, sent with { Peer = 3 }, sent, sent];
+        Assert.Equal([2U, 0U], TraceSelection.Of(events, new TraceSubject { RequestId = Id }, Self).Select(item => item.Resends));
+    }
+
+    [Fact]
     public void Events_of_other_puts_are_left_out() => AssertChosen(
         new TraceSubject { RequestId = Id },
         (false, Of(Appended, 6, Id - 1)),
