@@ -48,10 +48,13 @@ public enum TraceCoverage
 {
     Full,
 
-    /// <summary>Its recording ended early, or it has stopped answering.</summary>
+    /// <summary>Its recording ended early.</summary>
     Partial,
     Silent,
     EarlierRelease,
+
+    /// <summary>It has not answered the last call for its events, and is asked again until the deadline.</summary>
+    Overdue,
 }
 
 /// <summary>One observation of a member. It has neither keys nor values.</summary>

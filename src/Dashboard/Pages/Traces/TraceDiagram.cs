@@ -45,7 +45,7 @@ internal sealed class TraceDiagram
     private static string NoteOf(MemberTrace member, ulong leader) => member switch
     {
         _ when HasNoReport(member) => "no report",
-        { Coverage: TraceCoverage.Partial } => "partial",
+        { Coverage: TraceCoverage.Partial or TraceCoverage.Overdue } => "partial",
         { IsVoter: false } => "learner",
         _ when leader == 0 => "",
         _ => member.Id == leader ? "leader" : "follower",

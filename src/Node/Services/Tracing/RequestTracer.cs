@@ -176,7 +176,9 @@ internal sealed class RequestTracer(
 
         var call = new TraceCall { TraceId = session.Id, Collect = subject };
         TraceReport? report = (await AskAsync(member.Id, call, session.Cancellation)).Value;
-        return With(report is { Events.Count: > 0 } ? TraceRecorder.EventsOf(report) : member.Events, report?.IsCut ?? true);
+        return report is null
+            ? member with { Coverage = TraceCoverage.Overdue }
+            : With(report.Events.Count > 0 ? TraceRecorder.EventsOf(report) : member.Events, report.IsCut);
 
         MemberTrace With(IReadOnlyList<TraceEvent> events, bool isCut) =>
             member with { Events = events, Coverage = isCut ? TraceCoverage.Partial : TraceCoverage.Full };

@@ -9,7 +9,8 @@ internal static class TraceProgress
     public static bool IsComplete(RequestTrace trace)
     {
         bool isWritten = trace is { Request: TracedRequest.Put, Error: null };
-        return !(isWritten && trace.NotifiedAt is null) && trace.Members
+        bool haveAnswered = trace.Members.All(member => member.Coverage != TraceCoverage.Overdue);
+        return haveAnswered && !(isWritten && trace.NotifiedAt is null) && trace.Members
             .Where(member => member.Coverage == TraceCoverage.Full)
             .All(member => (!isWritten || (Has(member, Synced) && Has(member, Applied)))
                 && member.Events.All(item => IsSettled(trace, member, item)));

@@ -31,6 +31,15 @@ public sealed class RequestTracerTests
         }
     }
 
+    [Theory]
+    [InlineData(TraceCoverage.Overdue, false)]
+    [InlineData(TraceCoverage.Partial, true)]
+    public void A_missed_answer_does_not_end_the_collection_but_a_cut_recording_does(TraceCoverage coverage, bool isComplete)
+    {
+        var trace = new RequestTrace(TracedRequest.LinearizableRead, 1, [new MemberTrace(2, true, coverage, [])]);
+        Assert.Equal(isComplete, TraceProgress.IsComplete(trace));
+    }
+
     [Fact]
     public async Task A_put_among_equal_ones_has_its_own_revision_and_leaves_no_recording()
     {
