@@ -15,7 +15,7 @@ namespace WebEtcd.Node.Consensus;
 /// <param name="putBytes">The size of the encoded put; 0 for a read.</param>
 internal sealed class TraceRecording(ConsensusState state, int putBytes)
 {
-    /// <summary>1.5 MiB.</summary>
+    /// <summary>1.75 MiB.</summary>
     public const int MaxEvents = 1 << 15;
 
     /// <summary>Tells the traced call from the calls of other clients.</summary>
