@@ -5,8 +5,7 @@ namespace WebEtcd.Logic.Cluster;
 /// <summary>
 /// Aligns the log indexes of the members to the moment of the leader's report. Reports differ in age,
 /// so side by side they would show a follower ahead of its leader, or a commit without a quorum.
-/// A commit proves that a quorum has synced. Until the reports name that quorum, the voters that are
-/// furthest ahead stand for it. For display only.
+/// The commit index is shown only as far as the reports name its quorum. For display only.
 /// </summary>
 public static class LogAlignment
 {
@@ -20,18 +19,20 @@ public static class LogAlignment
 
         bool IsInTerm(MemberView member) => member.Reachable && member.Raft.Term == leader.Raft.Term;
 
-        // A snapshot cannot be shown at an earlier index, and proves that its entries are committed.
-        ulong commit = Math.Max(leader.Raft.CommitIndex, view.Members.Where(IsInTerm).Max(SnapshotIndexOf));
-        RaftView lead = leader.Raft with { CommitIndex = commit, LastIndex = Math.Max(leader.Raft.LastIndex, commit) };
         MemberView[] voters = [.. view.Members.Where(member => !member.IsLearner)];
-        HashSet<ulong> quorum = [.. voters
-            .OrderByDescending(member => (Math.Min(KnownSyncedOf(member), commit), IsInTerm(member)))
-            .Take((voters.Length / 2) + 1)
-            .Select(member => member.MemberId)];
+        MemberView[] quorum = [.. voters
+            .OrderByDescending(member => (KnownSyncedOf(member), IsInTerm(member)))
+            .Take((voters.Length / 2) + 1)];
+        ulong confirmed = quorum.Select(KnownSyncedOf).Append(leader.Raft.CommitIndex).Min();
+
+        // A snapshot cannot be shown at an earlier index. It proves that some quorum has synced its entries,
+        // and the voters that are furthest ahead stand for that quorum until their next report.
+        ulong commit = Math.Max(confirmed, view.Members.Where(IsInTerm).Max(SnapshotIndexOf));
+        RaftView lead = leader.Raft with { CommitIndex = commit, LastIndex = Math.Max(leader.Raft.LastIndex, commit) };
         IEnumerable<MemberView> members = view.Members
             .Select(member => member.MemberId == leader.MemberId ? member with { Raft = lead } : member)
             .Select(member => IsInTerm(member) ? Align(member, lead) : member)
-            .Select(member => quorum.Contains(member.MemberId) ? WithSynced(member, commit) : member);
+            .Select(member => quorum.Any(voter => voter.MemberId == member.MemberId) ? WithSynced(member, commit) : member);
         return view with { Members = [.. members] };
 
         ulong KnownSyncedOf(MemberView member) => Math.Max(

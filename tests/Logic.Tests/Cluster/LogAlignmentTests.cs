@@ -67,6 +67,15 @@ public sealed class LogAlignmentTests
     }
 
     [Fact]
+    public void A_commit_is_shown_only_as_far_as_a_quorum_is_known_to_have_synced()
+    {
+        ClusterView view = Views.Cluster(3).With(2, At(1195)).With(3, At(1190))
+            .With(1, member => member with { Raft = member.Raft with { Progress = [] } });
+        Assert.Equal([1204, 1204, 1195, 1195], IndexesOf(view, 1));
+        Assert.Equal([1195, 1195, 1195, 1195], IndexesOf(view, 2));
+    }
+
+    [Fact]
     public void Older_reports_do_not_leave_a_commit_without_a_quorum() =>
         Assert.Equal([1204, 1204, 1190, 1190], IndexesOf(Views.Cluster(3).With(2, At(1190)).With(3, At(1190)), 2));
 
