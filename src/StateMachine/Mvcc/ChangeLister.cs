@@ -7,10 +7,12 @@ namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
 /// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It reads the key index once, skips leaves without a recent enough
-/// change, and releases the lock between leaves.
+/// change, and releases the lock between leaves and within long histories.
 /// </summary>
 internal sealed class ChangeLister(MvccStore store)
 {
+    internal const int MaxChangesPerLock = 4096;
+
     private const int MaxLimit = ChangesQuery.MaxLimit;
 
     /// <param name="readable">The keys below the prefix that the user may read; null for all.</param>
@@ -76,56 +78,103 @@ internal sealed class ChangeLister(MvccStore store)
     {
         byte[]? cursor = begin;
         long compacted = 0;
+        ChangePlace? resumeAt = null;
+        List<FoundChange> batch = [];
         while (cursor is not null)
         {
-            selector.LimitUndecided();
             using (store.Gate.Enter())
             {
                 compacted = Math.Max(0, store.CompactedRevision);
-                LeafNode leaf = store.Index.SeekLeaf(cursor, out int slot, out _, out cursor);
+                LeafNode leaf = store.Index.SeekLeaf(cursor, out int slot, out bool isSameKey, out cursor);
+                resumeAt = isSameKey ? resumeAt : null;
                 for (; slot < leaf.Count; slot++)
                 {
                     byte[] key = leaf.Keys[slot];
                     if (end is { } bound && key.AsSpan().SequenceCompareTo(bound.Span) >= 0)
                     {
-                        return compacted;
+                        cursor = null;
+                        break;
                     }
 
-                    if (leaf.NewestRevision >= selector.FirstRevision && key.AsSpan().IndexOf(contains.Span) >= 0)
+                    resumeAt = leaf.NewestRevision >= selector.FirstRevision && key.AsSpan().IndexOf(contains.Span) >= 0
+                        ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, selector.FirstRevision, batch)
+                        : null;
+                    if (resumeAt is not null)
                     {
-                        CollectFromKey(key, leaf.States[slot], compacted, selector);
+                        cursor = key;
+                        break;
                     }
                 }
             }
+
+            foreach (FoundChange change in batch)
+            {
+                selector.Offer(change);
+            }
+
+            batch.Clear();
+            selector.LimitUndecided();
         }
 
         return compacted;
     }
 
-    private static void CollectFromKey(byte[] key, in KeyState state, long compacted, ChangeSelector selector)
+    /// <summary>Copies the changes of a key, newest first. Returns where to resume if the batch is full.</summary>
+    private static ChangePlace? CopyChanges(
+        byte[] key, in KeyState state, ChangePlace? resumeAt, long compacted, long firstRevision, List<FoundChange> batch)
     {
-        int pastCount = state.Past.Count;
-        for (int i = pastCount; i >= 0; i--)
+        int start = resumeAt is { } resumed ? LastIndexUpTo(state, resumed) : state.Past.Count;
+        if (start < state.Past.Count && ChangeAt(state, start + 1).Main <= compacted)
         {
-            KeptRevision change = i == pastCount ? state.Newest : state.Past[i];
-            if (change.Main < selector.FirstRevision)
+            // The rest was compacted while the lock was released.
+            return null;
+        }
+
+        for (int i = start; i >= 0; i--)
+        {
+            KeptRevision change = ChangeAt(state, i);
+            if (change.Main < firstRevision)
             {
-                return;
+                break;
             }
 
             // A compaction keeps the last change of each key up to its revision. Older changes may still be in the index, but cannot be read.
             bool isOldest = change.Main <= compacted;
             if (isOldest && change.IsTombstone && change.Main < compacted)
             {
-                return;
+                break;
             }
 
-            selector.Offer(new FoundChange(key, new ChangePlace(change.Main, change.Sub), KindOf(state, i, change, compacted)));
+            var place = new ChangePlace(change.Main, change.Sub);
+            if (batch.Count == MaxChangesPerLock)
+            {
+                return place;
+            }
+
+            batch.Add(new FoundChange(key, place, KindOf(state, i, change, compacted)));
             if (isOldest)
             {
-                return;
+                break;
             }
         }
+
+        return null;
+    }
+
+    private static KeptRevision ChangeAt(in KeyState state, int index) => index == state.Past.Count ? state.Newest : state.Past[index];
+
+    /// <summary>Returns -1 if all changes of the key are later.</summary>
+    private static int LastIndexUpTo(in KeyState state, ChangePlace place)
+    {
+        (int low, int high) = (0, state.Past.Count);
+        while (low <= high)
+        {
+            int middle = low + ((high - low) / 2);
+            KeptRevision change = ChangeAt(state, middle);
+            (low, high) = new ChangePlace(change.Main, change.Sub) <= place ? (middle + 1, high) : (low, middle - 1);
+        }
+
+        return high;
     }
 
     /// <summary>Returns null if the index cannot tell a creation from an update.</summary>

@@ -16,7 +16,7 @@ internal sealed class ChangeSelector(MvccStore store, ChangesQuery query, Newest
     /// <inheritdoc cref="NewestChanges.FirstRevision"/>
     public long FirstRevision => newest.FirstRevision;
 
-    /// <summary>Reads no record, so the caller may hold the store's lock.</summary>
+    /// <summary>May decode a block of origins, so do not hold the store's lock.</summary>
     public void Offer(in FoundChange change)
     {
         if (!MayFit(change.Kind) || !newest.IsNeeded(change.Place) || _origins?.Contains(change.Place.Revision) == false)
@@ -34,7 +34,7 @@ internal sealed class ChangeSelector(MvccStore store, ChangesQuery query, Newest
         }
     }
 
-    /// <summary>Call between leaves, without the store's lock.</summary>
+    /// <summary>Call between batches, without the store's lock.</summary>
     public void LimitUndecided()
     {
         if (_undecided.Count >= MaxUndecided)

@@ -3,6 +3,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Tests.Mvcc;
 
@@ -12,6 +13,29 @@ public sealed class ChangeListerTests
     private const long Begin = 1_000_000;
     private readonly TestMachine _machine = new();
     private readonly List<RecordedChange> _all = [];
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(ChangeLister.MaxChangesPerLock)]
+    [InlineData(ChangeLister.MaxChangesPerLock + 50)]
+    public void Each_change_of_a_long_history_is_listed_once(int versions)
+    {
+        for (int i = 0; i < versions; i++)
+        {
+            _machine.Put("a");
+            _machine.Put("b");
+        }
+
+        List<long> revisions = [];
+        var query = new ChangesQuery(default, ChangesQuery.MaxLimit);
+        while (List(query) is { Count: > 0 } page)
+        {
+            revisions.AddRange(page.Select(change => change.Place.Revision));
+            query = query with { Before = page[^1].Place };
+        }
+
+        Assert.Equal(Enumerable.Range(2, 2 * versions).Reverse().Select(revision => (long)revision), revisions);
+    }
 
     [Fact]
     public void A_transaction_shows_all_its_changes_in_one_revision()
