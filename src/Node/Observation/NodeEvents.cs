@@ -34,7 +34,7 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
         {
             ClusterEventKind.QuotaNearlyFull or ClusterEventKind.DamageFound or ClusterEventKind.Resigned => LogLevel.Warning,
             ClusterEventKind.LeaseExpired => _expiries.Count(),
-            ClusterEventKind.SlowSync => _slowSyncs.Count(),
+            ClusterEventKind.SlowSync when !draft.IsHistory => _slowSyncs.Count(),
             _ => IsVerbose(draft.Kind) ? LogLevel.Debug : LogLevel.Information,
         };
         LogEvent(level, draft.Kind, draft.Text);

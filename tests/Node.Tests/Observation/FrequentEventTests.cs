@@ -11,6 +11,24 @@ namespace WebEtcd.Node.Tests.Observation;
 public sealed class FrequentEventTests
 {
     [Theory]
+    [InlineData(8000, true)]
+    [InlineData(200, false)]
+    public void Only_a_long_stall_is_logged_after_three_slow_syncs(int ms, bool isLogged)
+    {
+        using var logs = new CapturedLogs();
+        using var loggers = new LoggerFactory([logs]);
+        var events = new NodeEvents(1, new ConsensusState(), new SteppedTime(), loggers.CreateLogger<NodeEvents>());
+        for (int i = 0; i < 3; i++)
+        {
+            events.Add(ClusterEventKind.SlowSync, "short");
+        }
+
+        logs.Clear();
+        events.Add(new ClusterEvent(0, 0, default, 1, ClusterEventKind.SlowSync, 0, "last") { Duration = TimeSpan.FromMilliseconds(ms) });
+        Assert.Equal(isLogged, logs.Lines.Any(line => line.Level == LogLevel.Information));
+    }
+
+    [Theory]
     [InlineData(ClusterEventKind.LeaseExpired, 100, 4, "100 expired leases in the last minute")]
     [InlineData(ClusterEventKind.SlowSync, 4, 4, "4 slow syncs of the WAL in the last minute")]
     [InlineData(ClusterEventKind.LeaseExpired, 3, 3, "LeaseExpired: event 3")]
