@@ -37,13 +37,18 @@ internal sealed partial class MemoryLimitWatch(
     FatalExit fatalExit,
     NodeRuntime node,
     TrafficMeter traffic,
+    LeaseService leases,
     ILogger<MemoryLimitWatch> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
+    /// <summary>Reads and lease renewals add no entry to the log, so they are counted separately.</summary>
+    internal static long CountCalls(ulong appliedIndex, TrafficMeter traffic, long renewals) =>
+        (long)appliedIndex + traffic.Ranges.Count + traffic.Txns.Count + renewals;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        guard.CountCalls = () => (long)node.Consensus.State.AppliedIndex + traffic.Ranges.Count + traffic.Txns.Count;
+        guard.CountCalls = () => CountCalls(node.Consensus.State.AppliedIndex, traffic, leases.Renewals.Value);
         using var timer = new PeriodicTimer(Interval, node.Clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
