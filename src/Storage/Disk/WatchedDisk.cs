@@ -83,6 +83,9 @@ internal sealed class WatchedDisk(IDisk inner, OpenWaits waits) : IDisk
 /// <summary>A file of a <see cref="WatchedDisk"/>.</summary>
 internal sealed class WatchedDiskFile(IDiskFile inner, OpenWaits waits) : IDiskFile
 {
+    /// <summary>The kernel reads a batch serially. With one wait for all of it, a slow disk would count as hanging.</summary>
+    private const int ReadsPerWait = 32;
+
     public string Path => inner.Path;
 
     public long Length
@@ -108,8 +111,16 @@ internal sealed class WatchedDiskFile(IDiskFile inner, OpenWaits waits) : IDiskF
 
     public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer)
     {
-        using OpenWait wait = waits.Begin(Path);
-        return inner.TryReadMany(reads, buffer);
+        for (int first = 0; first < reads.Length; first += ReadsPerWait)
+        {
+            using OpenWait wait = waits.Begin(Path);
+            if (!inner.TryReadMany(reads.Slice(first, Math.Min(ReadsPerWait, reads.Length - first)), buffer))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     public bool TryReadUncached(long offset, Span<byte> buffer)
