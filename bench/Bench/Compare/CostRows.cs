@@ -14,6 +14,7 @@ internal static class CostRows
     private const int PutsPerTxn = 100;
     private const int PageKeys = 10_000;
     private const int ObsoleteValues = 10;
+    private const int ChurnRounds = 10;
     private const int IdleConnections = 5_000;
 
     /// <summary>Longer than the interval of WebEtcd's snapshots, which write what the store holds in memory.</summary>
@@ -30,6 +31,8 @@ internal static class CostRows
         {
             string title = $"disk writes to compact {ObsoleteValues} old values among {keys}";
             yield return new("cost-compaction", title, "KiB", false, CompactAsync);
+            string churn = $"disk writes to overwrite and compact a random tenth of {keys}";
+            yield return new("cost-compaction-churn", churn, "KiB", false, ChurnAsync);
         }
         string idle = $"CPU time with {IdleConnections:N0} idle connections";
         yield return new("cost-idle-connections", idle, "ms per minute", false, IdleAsync);
@@ -62,6 +65,25 @@ internal static class CostRows
         return new Sample((server.WrittenBytes - before) / 1024.0);
     }
 
+    /// <summary>Mean KiB that the server writes for a round of puts and its compaction, including its deferred writes.</summary>
+    private static async Task<Sample> ChurnAsync(Measurement measurement)
+    {
+        using ServerProcess server = await measurement.StartAsync();
+        using GrpcCaller caller = await GrpcCaller.ConnectAsync(server.Endpoint);
+        int keys = measurement.Options.Keys;
+        await PutScatteredAsync(caller, keys);
+        await Task.Delay(FlushTime);
+        long before = server.WrittenBytes;
+        var random = new Random(2);
+        for (int round = 0; round < ChurnRounds; round++)
+        {
+            await PutRandomAsync(caller, keys, Math.Max(1, keys / 10), random);
+            await Compaction.CompactAsync(caller, isPhysical: true);
+        }
+        await Task.Delay(FlushTime);
+        return new Sample((server.WrittenBytes - before) / 1024.0 / ChurnRounds);
+    }
+
     /// <summary>The server's CPU time in milliseconds per minute. Each connection watches a key that never changes.</summary>
     private static async Task<Sample> IdleAsync(Measurement measurement)
     {
@@ -88,13 +110,14 @@ internal static class CostRows
     }
 
     /// <summary>Both systems get the same order and the same values.</summary>
-    private static async Task PutScatteredAsync(GrpcCaller caller, int keys)
+    private static Task PutScatteredAsync(GrpcCaller caller, int keys) => PutRandomAsync(caller, keys, keys, new Random(1));
+
+    private static async Task PutRandomAsync(GrpcCaller caller, int keys, int count, Random random)
     {
-        var random = new Random(1);
         int[] numbers = [.. Enumerable.Range(0, keys)];
         random.Shuffle(numbers);
         byte[] value = new byte[ValueBytes];
-        foreach (int[] part in numbers.Chunk(PutsPerTxn))
+        foreach (int[] part in numbers.Take(count).Chunk(PutsPerTxn))
         {
             var txn = new TxnRequest();
             foreach (int number in part)
