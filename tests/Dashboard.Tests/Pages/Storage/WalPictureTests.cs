@@ -23,12 +23,12 @@ public sealed class WalPictureTests : IAsyncDisposable
         Assert.Equal(["#4 64 MiB", "#5 64 MiB", "1 spare"], card.FindAll(".segment").Select(TextOf));
         Assert.Contains("6.1 MiB, taken in 41 ms, 1 min ago", TextOf(card.Find(".wal__last")), StringComparison.Ordinal);
         Assert.Equal("104 entries since", TextOf(card.Find(".wal__since")));
-        Assert.StartsWith($"synced {Units.Count(1204)} · committed {Units.Count(1204)}", TextOf(card.Find(".wal__positions")), StringComparison.Ordinal);
+        Assert.StartsWith($"synced {Units.Count(1150)} · committed {Units.Count(1150)}", TextOf(card.Find(".wal__positions")), StringComparison.Ordinal);
 
         // The axis is from 1,000 to 1,500. Of the newest segment, one eighth lies before the snapshot and one after it.
         Assert.Equal("20%", card.Find(".wal__plot .wal__snapshot").GetAttribute("x"));
-        Assert.Equal("20.8%", card.Find(".wal__plot .lane__applied").GetAttribute("width"));
-        Assert.Equal("40.8%", card.Find(".wal__plot .wal__synced").GetAttribute("width"));
+        Assert.Equal("10%", card.Find(".wal__plot .lane__applied").GetAttribute("width"));
+        Assert.Equal("30%", card.Find(".wal__plot .wal__synced").GetAttribute("width"));
         Assert.Equal(["100%", "12.5%"], card.FindAll(".segment .wal__covered").Select(part => part.GetAttribute("width")));
         Assert.Equal(2, card.FindAll(".table--segments tbody tr").Count);
     }
