@@ -33,7 +33,10 @@ internal static class PageDirectory
             Right = PageRight.WriteKeys,
             IsMinor = true,
         },
-        new(Changes, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline mvcc revisions") { Right = PageRight.ReadKeys },
+        new(Changes, "Changes", PageLinks.Changes, "changes", "who when author audit blame history undo timeline mvcc revisions")
+        {
+            Right = PageRight.ReadKeys,
+        },
         new(Changes, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys, IsMinor = true },
         new(Leases, "Leases", PageLinks.Leases, "leases", "ttl expire grant") { Right = PageRight.ReadKeys },
         new(Leases, "Locks and campaigns", PageLinks.Locks, "leases", "mutex holder waiter elections queue") { Right = PageRight.ReadKeys, IsMinor = true },
@@ -62,7 +65,10 @@ internal static class PageDirectory
         new(Monitoring, "Logs", PageLinks.Logs, "logs", "messages warnings errors level") { Right = PageRight.Root },
         new("Access", "Access", PageLinks.Users, "users", "users and roles authentication rbac permissions passwords login"),
         new("Settings", "Settings", PageLinks.Settings, "settings", "configuration flags options limits version") { Right = PageRight.Root },
-        new("Follow", "Follow", PageLinks.Follow, "follow", "migrate migration source etcd standby copy take over fence lag") { Needs = typeof(IFollowService) },
+        new("Follow", "Follow", PageLinks.Follow, "follow", "migrate migration source etcd standby copy take over fence lag")
+        {
+            Needs = typeof(IFollowService),
+        },
         new("Help", "Help", PageLinks.Help, "logs", "first steps start guide manual docs curl samples shortcuts") { IsMinor = true },
     ];
 
