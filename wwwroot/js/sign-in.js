@@ -12,7 +12,7 @@
   const hasDrafts = Array.isArray(kept.drafts) && kept.drafts.some((item) => !item?.quiet);
   const draft = hasDrafts ? "; your draft is kept" : "";
   if (kept.from) {
-    note.textContent = `${kept.from} stopped answering. Sign in on ${note.dataset.node} to go on${draft}.`;
+    note.textContent = `${kept.from} stopped answering. Sign in on ${note.dataset.node} to continue${draft}.`;
   } else if (hasDrafts) {
     note.textContent = "Sign in again to continue; your draft is kept.";
   }

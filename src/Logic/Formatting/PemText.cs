@@ -93,7 +93,7 @@ internal static class PemText
             AppendFact(facts, "Names", string.Join(", ", names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString()))));
         }
 
-        AppendFact(facts, "Authority", certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority) ? "yes" : "no");
+        AppendFact(facts, "CA", certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(basic => basic.CertificateAuthority) ? "yes" : "no");
         AppendFact(facts, "Key", certificate.PublicKey.Oid.FriendlyName ?? certificate.PublicKey.Oid.Value ?? "unknown");
         AppendFact(facts, "Signature", certificate.SignatureAlgorithm.FriendlyName ?? "unknown");
         AppendFact(facts, "Serial", certificate.SerialNumber.ToLowerInvariant());

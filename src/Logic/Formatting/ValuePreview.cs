@@ -38,7 +38,7 @@ internal sealed partial record ValuePreview(string Text, PreviewKind Kind)
 
         if (ImageType.Of(start) is { } picture)
         {
-            return new ValuePreview($"picture ({picture["image/".Length..].ToUpperInvariant()})", PreviewKind.Note);
+            return new ValuePreview($"image ({picture["image/".Length..].ToUpperInvariant()})", PreviewKind.Note);
         }
 
         ReadOnlySpan<byte> text = TextMarks.Strip(start).Span;

@@ -110,28 +110,28 @@ internal static class FollowMetrics
 {
     public static IEnumerable<MetricFamily> Families(IFollowService follow)
     {
-        yield return MetricFamily.Gauge("webetcd_follow_is_copy", "Whether this cluster is a copy of another one (1), or has taken over (0).", () => follow.Current.Phase == FollowPhase.Independent ? 0 : 1);
+        yield return MetricFamily.Gauge("webetcd_follow_is_copy", "Whether this cluster is a standby (1), or has taken over (0).", () => follow.Current.Phase == FollowPhase.Independent ? 0 : 1);
         yield return MetricFamily.Gauge(
             "webetcd_follow_lag_revisions",
-            "Known revisions of the followed cluster that this member lacks; 0 after a takeover.",
+            "Known revisions of the source cluster that this member lacks; 0 after a takeover.",
             () => LagOf(follow.Current));
-        yield return MetricFamily.Gauge("webetcd_follow_source_revision", "Last known revision of the followed cluster.", () => follow.Current.SourceRevision);
+        yield return MetricFamily.Gauge("webetcd_follow_source_revision", "Last known revision of the source cluster.", () => follow.Current.SourceRevision);
         yield return MetricFamily.Gauge(
             "webetcd_follow_source_seen_timestamp_seconds",
-            "When the followed cluster last answered, in seconds since 1970; 0 if unknown.",
+            "Unix time of the source cluster's last response; 0 if unknown.",
             () => follow.Current.SourceSeenAt?.ToUnixTimeSeconds() ?? 0);
         yield return MetricFamily.Gauge(
             "webetcd_follow_source_writes_per_second",
-            "Recent revisions per second of the followed cluster; 0 if unknown.",
+            "The source cluster's recent write rate, in revisions per second; 0 if unknown.",
             () => follow.Current.SourceWritesPerSecond);
         yield return MetricFamily.Gauge("webetcd_follow_differs", "Whether the last comparison found a difference (1) or not (0).", () => follow.Current.LastComparison is { AreEqual: false } ? 1 : 0);
         yield return MetricFamily.Gauge(
             "webetcd_follow_other_history",
-            "Whether copying has stopped because the followed cluster has another history (1) or not (0).",
+            "Whether replication has stopped because the source cluster has a different history (1) or not (0).",
             () => follow.Current.HasOtherHistory ? 1 : 0);
         yield return MetricFamily.Gauge(
             "webetcd_follow_last_comparison_timestamp_seconds",
-            "When both clusters were last compared, in seconds since 1970; 0 if unknown.",
+            "Unix time of the last comparison with the source cluster; 0 if unknown.",
             () => follow.Current.LastComparison?.At.ToUnixTimeSeconds() ?? 0);
     }
 

@@ -207,7 +207,7 @@ internal static class CertificateMetrics
             "webetcd_certificate_start_timestamp_seconds", "When each certificate in use became valid.", PerCertificate(one => one.From));
         yield return MetricFamily.Gauges(
             "webetcd_certificate_end_timestamp_seconds",
-            "When each certificate in use expires. The node itself renews those of the kind issued.",
+            "When each certificate in use expires. Those whose kind is 'issued' are renewed automatically.",
             PerCertificate(one => one.To));
     }
 

@@ -11,9 +11,10 @@ public sealed partial class MetricsPageTests
     private const string Head = """
         # WebEtcd's own metrics
 
-        `/metrics` has these besides [etcd's](monitoring.md#etcds-metrics).
-        Those of the audit log need `--audit-log`, those of a copy `--follow`, those of unsaved changes and gaps `--backup-continuous`.
-        This page is written from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
+        `/metrics` serves these metrics in addition to [etcd's](monitoring.md#etcds-metrics).
+        Audit log metrics require `--audit-log`, and metrics for a standby cluster (*copy*) require `--follow`.
+        Metrics for unsaved changes and gaps require `--backup-continuous`.
+        This page is generated from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
         | metric | type | meaning |
         |---|---|---|

@@ -62,7 +62,7 @@
     }
     const quantity = /^(\d+(?:\.\d+)?)(Ki|Mi|Gi|Ti|Pi|k|M|G|T|m)$/.exec(text);
     if (quantity?.[2] === "m") {
-      return /cpu$/i.test(key) ? `${Number(quantity[1]) / 1000} of a processor` : null;
+      return /cpu$/i.test(key) ? `${Number(quantity[1]) / 1000} CPU cores` : null;
     }
     return quantity && /(memory|storage|size|bytes|limit)$/i.test(key) ? `${(Number(quantity[1]) * sizes[quantity[2]]).toLocaleString("en")} bytes` : null;
   }

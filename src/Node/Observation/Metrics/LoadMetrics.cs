@@ -10,16 +10,16 @@ internal static class LoadMetrics
 {
     public static IEnumerable<MetricFamily> Families(WriteAdmission admission, FolderGuard limits)
     {
-        yield return MetricFamily.Gauge("webetcd_write_queue_length", "Writes of clients that wait for their turn.", () => admission.Waiting);
+        yield return MetricFamily.Gauge("webetcd_write_queue_length", "Client writes waiting in the queue.", () => admission.Waiting);
         yield return MetricFamily.Gauge(
-            "webetcd_write_window_bytes", "Bytes on their way through the log at which writes begin to queue.", () => admission.WindowBytes);
+            "webetcd_write_window_bytes", "Bytes of in-flight writes at which new writes begin to queue.", () => admission.WindowBytes);
         yield return MetricFamily.Gauge(
             "webetcd_folder_limit_bytes_max_ratio",
-            "The highest used share of a folder's limit of bytes.",
+            "Highest utilization of any folder's size limit.",
             () => Highest(status => status.BytesShare));
         yield return MetricFamily.Gauge(
             "webetcd_folder_limit_writes_max_ratio",
-            "The highest used share of a folder's limit of writes.",
+            "Highest utilization of any folder's write rate limit.",
             () => Highest(status => status.RateShare));
 
         double Highest(Func<LimitStatus, double> shareOf) => limits.Statuses.Select(shareOf).DefaultIfEmpty().Max();

@@ -21,7 +21,7 @@ internal static class MemoryMetrics
             "webetcd_gc_pause_seconds", "How long the garbage collector stopped all threads.", CollectorPauses.Durations);
         yield return MetricFamily.Gauge("webetcd_memory_heap_limit_bytes", "The most memory that the heap may use.", () => budget.HeapBytes);
         yield return MetricFamily.Gauge(
-            "webetcd_memory_heap_bytes", "Objects in the heap, with uncollected garbage.", () => GC.GetTotalMemory(forceFullCollection: false));
+            "webetcd_memory_heap_bytes", "Heap in use, including uncollected garbage.", () => GC.GetTotalMemory(forceFullCollection: false));
         yield return MetricFamily.Gauges(
             "webetcd_memory_share_limit_bytes", "Size of each share of the memory budget.", PerShare(share => share.LimitBytes));
         yield return MetricFamily.Gauges(
@@ -29,7 +29,7 @@ internal static class MemoryMetrics
         yield return MetricFamily.Counters(
             "webetcd_memory_share_delayed_total", "How often work waited for a share or for its turn.", PerShare(share => share.Delayed));
         yield return MetricFamily.Counters(
-            "webetcd_memory_share_refused_total", "How often a share refused or ended work.", PerShare(share => share.Refused));
+            "webetcd_memory_share_refused_total", "How often a share refused or aborted work.", PerShare(share => share.Refused));
     }
 }
 

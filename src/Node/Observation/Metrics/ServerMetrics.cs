@@ -206,7 +206,7 @@ internal static class BackupMetrics
     {
         yield return MetricFamily.Gauge(
             "webetcd_backup_last_success_timestamp_seconds",
-            "Time of the newest scheduled backup that this member knows, in seconds since 1970; 0 for none.",
+            "Unix time of the newest scheduled backup known to this member; 0 for none.",
             () => backups.State?.LastAt?.ToUnixTimeSeconds() ?? 0);
         yield return MetricFamily.Counter(
             "webetcd_backup_failures_total",

@@ -37,7 +37,7 @@ internal static class StoreMetrics
             meters.Checkpoint);
         yield return MetricFamily.Gauge(
             "webetcd_disk_verified_timestamp_seconds",
-            "When this member last finished reading all its data without damage, in seconds since 1970; 0 if it never has.",
+            "Unix time when this member last completed a scrub that found no damage; 0 if it never has.",
             () => storage.Verifier.VerifiedAt?.ToUnixTimeSeconds() ?? 0);
         yield return MetricFamily.Gauge(
             "webetcd_disk_damaged", "Whether this member has found damage in its data (1) or not (0).", () => storage.Verifier.Damage is null ? 0 : 1);

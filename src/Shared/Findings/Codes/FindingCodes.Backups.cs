@@ -4,14 +4,14 @@ public static partial class FindingCodes
 {
     public static FindingCode BackupFailed { get; } = new(
         "backup-failed", FindingTopic.Storage, FindingScope.ThisMember,
-        "A scheduled backup has failed, or its place cannot be listed.")
+        "A scheduled backup has failed, or the backup location cannot be listed.")
     {
         Checks = [CheckNames.Backups],
     };
 
     public static FindingCode BackupOverdue { get; } = new(
         "backup-overdue", FindingTopic.Storage, FindingScope.ThisMember,
-        "A scheduled backup is late, and its attempt has not ended.")
+        "A scheduled backup is overdue, and the current attempt has not finished.")
     {
         Checks = [CheckNames.Backups],
         HiddenBy = ["backup-failed"],
@@ -19,7 +19,7 @@ public static partial class FindingCodes
 
     public static FindingCode BackupGone { get; } = new(
         "backup-gone", FindingTopic.Storage, FindingScope.ThisMember,
-        "The last backup of the member has vanished from its place.")
+        "The member's last backup is missing from the backup location.")
     {
         Checks = [CheckNames.Backups],
         EndsWithoutProof = true,
@@ -34,28 +34,28 @@ public static partial class FindingCodes
 
     public static FindingCode BackupCut { get; } = new(
         "backup-cut", FindingTopic.Storage, FindingScope.ThisMember,
-        "A backup has another size than it was saved with.")
+        "A backup's size has changed since it was saved.")
     {
         Checks = [CheckNames.Backups],
     };
 
     public static FindingCode BackupsOfLostCluster { get; } = new(
         "backups-of-lost-cluster", FindingTopic.Storage, FindingScope.ThisMember,
-        "This cluster was founded empty, but its place holds the data of an earlier one.")
+        "This cluster was bootstrapped empty, but its backup location holds an earlier cluster's data.")
     {
         Checks = [CheckNames.Backups],
     };
 
     public static FindingCode BackupsHaveLostWrites { get; } = new(
         "backups-have-lost-writes", FindingTopic.Storage, FindingScope.ThisMember,
-        "The backups have writes of this cluster that the cluster no longer has.")
+        "The backups contain writes that this cluster has lost.")
     {
         Checks = [CheckNames.Backups],
     };
 
     public static FindingCode BackupPlaceShared { get; } = new(
         "backup-place-shared", FindingTopic.Storage, FindingScope.ThisMember,
-        "Another cluster saves its backups in the same place.")
+        "Another cluster uses the same backup location.")
     {
         Checks = [CheckNames.Backups],
         EndsWithoutProof = true,
@@ -63,7 +63,7 @@ public static partial class FindingCodes
 
     public static FindingCode ForeignBackupsKept { get; } = new(
         "foreign-backups-kept", FindingTopic.Storage, FindingScope.ThisMember,
-        "The place holds backups of another cluster, which are never deleted.")
+        "The backup location holds another cluster's backups, which are never deleted.")
     {
         Checks = [CheckNames.Backups],
     };
@@ -78,7 +78,7 @@ public static partial class FindingCodes
 
     public static FindingCode ContinuousBackupDamaged { get; } = new(
         "continuous-backup-damaged", FindingTopic.Storage, FindingScope.ThisMember,
-        "A file of the continuous backup is damaged.")
+        "A continuous backup file is damaged.")
     {
         Checks = [CheckNames.Backups],
         HiddenBy = ["continuous-backup-unchecked"],
@@ -86,7 +86,7 @@ public static partial class FindingCodes
 
     public static FindingCode ContinuousBackupUnchecked { get; } = new(
         "continuous-backup-unchecked", FindingTopic.Storage, FindingScope.ThisMember,
-        "The files of the continuous backup cannot be read to check them.")
+        "The continuous backup's files cannot be read for verification.")
     {
         Checks = [CheckNames.Backups],
         IsLeadersOnly = true,
@@ -109,7 +109,7 @@ public static partial class FindingCodes
 
     public static FindingCode ContinuousBackupGap { get; } = new(
         "continuous-backup-gap", FindingTopic.Storage, FindingScope.ThisMember,
-        "The states of a period within the last day cannot be restored.")
+        "Point-in-time recovery is not possible for a period within the last day.")
     {
         Checks = [CheckNames.Backups],
         EndsWithoutProof = true,

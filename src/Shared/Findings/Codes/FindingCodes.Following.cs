@@ -11,14 +11,14 @@ public static partial class FindingCodes
 
     public static FindingCode CopyDiffers { get; } = new(
         "copy-differs", FindingTopic.Following, FindingScope.Cluster,
-        "This cluster has another hash than the one that it follows.")
+        "This standby cluster's hash differs from its source's.")
     {
         EndsWithoutProof = true,
     };
 
     public static FindingCode SourceOtherHistory { get; } = new(
         "source-other-history", FindingTopic.Following, FindingScope.Cluster,
-        "The cluster that this one follows was restored or replaced.")
+        "This standby cluster's source was restored or replaced.")
     {
         HiddenBy = ["source-unreachable"],
         EndsWithoutProof = true,
@@ -26,7 +26,7 @@ public static partial class FindingCodes
 
     public static FindingCode SourceUnreachable { get; } = new(
         "source-unreachable", FindingTopic.Following, FindingScope.Cluster,
-        "This cluster cannot copy the changes of the one that it follows.")
+        "This standby cluster cannot replicate changes from its source.")
     {
         HiddenBy = ["source-other-history"],
         EndsWithoutProof = true,
@@ -34,7 +34,7 @@ public static partial class FindingCodes
 
     public static FindingCode CopyBehind { get; } = new(
         "copy-behind", FindingTopic.Following, FindingScope.Cluster,
-        "This cluster lacks more than 10,000 revisions of the one that it follows.")
+        "This standby cluster is more than 10,000 revisions behind its source.")
     {
         HiddenBy = ["source-unreachable", "source-other-history"],
         EndsWithoutProof = true,
@@ -42,5 +42,5 @@ public static partial class FindingCodes
 
     public static FindingCode CopyPortOpen { get; } = new(
         "copy-port-open", FindingTopic.Following, FindingScope.ThisMember,
-        "The client port of a copy demands less of clients than its source does.");
+        "The standby cluster's client port is less strictly protected than its source's.");
 }

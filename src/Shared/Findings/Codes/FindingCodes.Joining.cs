@@ -4,11 +4,11 @@ public static partial class FindingCodes
 {
     public static FindingCode JoinWaits { get; } = new(
         "join-waits", FindingTopic.Members, FindingScope.Member,
-        "A process that was started with `--join` waits to become a member.");
+        "A process started with `--join` is waiting to become a member.");
 
     public static FindingCode RepairWaits { get; } = new(
         "repair-waits", FindingTopic.Members, FindingScope.Member,
-        "A member with damaged data is not replaced yet.")
+        "A member with damaged data has not been replaced yet.")
     {
         HiddenBy = ["data-damaged"],
     };
@@ -22,15 +22,15 @@ public static partial class FindingCodes
 
     public static FindingCode ClusterSizeDiffers { get; } = new(
         "cluster-size-differs", FindingTopic.Members, FindingScope.Cluster,
-        "The number of members is not that of `--cluster-size`.");
+        "The number of members does not match `--cluster-size`.");
 
     public static FindingCode JoinOtherCluster { get; } = new(
         "join-other-cluster", FindingTopic.Members, FindingScope.Cluster,
-        "An address of `--join` leads to another cluster.");
+        "A `--join` address belongs to another cluster.");
 
     public static FindingCode MemberAlone { get; } = new(
         "member-alone", FindingTopic.Members, FindingScope.ThisMember,
-        "The member is a cluster of its own, although its settings name other members.");
+        "The member runs as a single-member cluster, although its settings name other members.");
 
     public static FindingCode ForceFlagSet { get; } = new(
         "force-flag-set", FindingTopic.Settings, FindingScope.ThisMember,

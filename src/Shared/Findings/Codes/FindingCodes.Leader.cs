@@ -4,7 +4,7 @@ public static partial class FindingCodes
 {
     public static FindingCode LeaderCommitsLate { get; } = new(
         "leader-commits-late", FindingTopic.Members, FindingScope.Cluster,
-        "The entries of the leader wait for a quorum for seconds, and the leader does not resign.")
+        "The leader's entries wait seconds for a quorum, and the leader does not resign.")
     {
         Checks = [CheckNames.Leader],
 
@@ -21,7 +21,7 @@ public static partial class FindingCodes
 
     public static FindingCode LeaderDistant { get; } = new(
         "leader-distant", FindingTopic.Members, FindingScope.Cluster,
-        "The leader is much farther from a quorum than another voter, and does not hand over by itself.")
+        "The leader is much farther from a quorum than another voter, and does not hand over automatically.")
     {
         // After a reconnection the distance is unknown for a while.
         EndsWithoutProof = true,
@@ -29,7 +29,7 @@ public static partial class FindingCodes
 
     public static FindingCode LeaderPingsLate { get; } = new(
         "leader-pings-late", FindingTopic.Members, FindingScope.Cluster,
-        "Most pings of the leader take much longer than those of another voter, and distance is not known to be the cause.")
+        "Most of the leader's pings take much longer than another voter's, and distance is not known to be the cause.")
     {
         EndsWithoutProof = true,
     };

@@ -4,14 +4,14 @@ public static partial class FindingCodes
 {
     public static FindingCode DiskSlow { get; } = new(
         "disk-slow", FindingTopic.Storage, FindingScope.Member,
-        "The disk of a member is slow, but writes do not wait for it.")
+        "A member's disk is slow, but writes do not wait for it.")
     {
         HiddenBy = ["writes-slow", "disk-hangs"],
     };
 
     public static FindingCode DiskHangs { get; } = new(
         "disk-hangs", FindingTopic.Storage, FindingScope.Member,
-        "A member has waited for 10 seconds or more for one call to the disk of its data or its WAL.")
+        "An I/O operation on a member's data or WAL disk has been blocked for 10 seconds or more.")
     {
         Checks = [CheckNames.Writes],
     };
@@ -26,7 +26,7 @@ public static partial class FindingCodes
 
     public static FindingCode WriteFlood { get; } = new(
         "write-flood", FindingTopic.Load, FindingScope.Cluster,
-        "Clients write more than the cluster can store at once.")
+        "Clients send writes faster than the cluster can store them.")
     {
         Checks = [CheckNames.Writes],
         HiddenBy = ["disk-hangs"],
@@ -34,17 +34,17 @@ public static partial class FindingCodes
 
     public static FindingCode KeyRewritten { get; } = new(
         "key-rewritten", FindingTopic.Load, FindingScope.Cluster,
-        "One key makes most of the history.");
+        "One key accounts for most of the history.");
 
     public static FindingCode FolderGrows { get; } = new(
         "folder-grows", FindingTopic.Load, FindingScope.Cluster,
-        "One folder makes most of a fast growth.");
+        "The store is growing quickly, mostly in one folder.");
 
     public static FindingCode FolderBytesLimit { get; } = new(
         "folder-bytes-limit", FindingTopic.Load, FindingScope.Cluster,
-        "A folder uses 80 % of its limit of bytes or more.");
+        "A folder uses at least 80 % of its size limit.");
 
     public static FindingCode FolderWritesLimit { get; } = new(
         "folder-writes-limit", FindingTopic.Load, FindingScope.Cluster,
-        "A folder uses 80 % of its limit of writes or more.");
+        "A folder uses at least 80 % of its write rate limit.");
 }

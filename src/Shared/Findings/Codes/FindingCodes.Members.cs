@@ -5,18 +5,18 @@ public static partial class FindingCodes
 {
     public static FindingCode MemberUnreachable { get; } = new(
         "member-unreachable", FindingTopic.Members, FindingScope.Member,
-        "A member does not answer the member that reports.")
+        "A member does not respond to the reporting member.")
     {
         Checks = [CheckNames.Members],
     };
 
     public static FindingCode MemberCertificateRefused { get; } = new(
         "member-certificate-refused", FindingTopic.Members, FindingScope.Member,
-        "A member runs, but it and the member that reports do not accept each other's certificates.");
+        "A member is running, but it and the reporting member do not accept each other's certificates.");
 
     public static FindingCode MemberClockFarOff { get; } = new(
         "member-clock-far-off", FindingTopic.Members, FindingScope.Member,
-        "The clocks of a member and of the member that reports differ so much that TLS between them fails.");
+        "A member's clock differs so much from the reporting member's that TLS between them fails.");
 
     public static FindingCode MemberBehind { get; } = new(
         "member-behind", FindingTopic.Members, FindingScope.Member,
@@ -28,32 +28,32 @@ public static partial class FindingCodes
 
     public static FindingCode SnapshotsRepeat { get; } = new(
         "snapshots-repeat", FindingTopic.Members, FindingScope.Member,
-        "The leader sends a member one snapshot after the other.");
+        "The leader repeatedly sends snapshots to a member.");
 
     public static FindingCode ConnectionBroken { get; } = new(
         "connection-broken", FindingTopic.Members, FindingScope.AllMembers,
-        "Two members answer the member that reports, but cannot reach each other.")
+        "Two members respond to the reporting member, but cannot reach each other.")
     {
         Checks = [CheckNames.Connections],
     };
 
     public static FindingCode NoQuorum { get; } = new(
         "no-quorum", FindingTopic.Members, FindingScope.Cluster,
-        "The member that reports reaches too few voting members, so its writes wait.")
+        "The reporting member reaches too few voting members, so its writes wait.")
     {
         Checks = [CheckNames.Members, CheckNames.Leader],
     };
 
     public static FindingCode NoLeader { get; } = new(
         "no-leader", FindingTopic.Election, FindingScope.Cluster,
-        "Enough members answer, but none of them leads.")
+        "Enough members respond, but none of them is the leader.")
     {
         Checks = [CheckNames.Leader],
     };
 
     public static FindingCode ClocksDiffer { get; } = new(
         "clocks-differ", FindingTopic.Members, FindingScope.AllMembers,
-        "The clocks of the members differ by more than a second.")
+        "The members' clocks differ by more than a second.")
     {
         Checks = [CheckNames.Clocks],
     };
@@ -64,7 +64,7 @@ public static partial class FindingCodes
 
     public static FindingCode MemberListsDiffer { get; } = new(
         "member-lists-differ", FindingTopic.Members, FindingScope.AllMembers,
-        "Members that have applied the same entries have different lists of members.")
+        "Members that have applied the same entries have different member lists.")
     {
         Checks = [CheckNames.MemberLists],
     };
@@ -79,11 +79,11 @@ public static partial class FindingCodes
 
     public static FindingCode MemberLostData { get; } = new(
         "member-lost-data", FindingTopic.Members, FindingScope.Member,
-        "A member has started with another data directory, and is ignored.");
+        "A member has started with a different data directory, and is ignored.");
 
     public static FindingCode MemberInOtherCluster { get; } = new(
         "member-in-other-cluster", FindingTopic.Members, FindingScope.Member,
-        "The process at the address of a member belongs to another cluster.");
+        "The process at a member's address belongs to another cluster.");
 
     public static FindingCode MemberForcedCluster { get; } = new(
         "member-forced-cluster", FindingTopic.Members, FindingScope.Member,
@@ -95,11 +95,11 @@ public static partial class FindingCodes
 
     public static FindingCode ClockSetBack { get; } = new(
         "clock-set-back", FindingTopic.Members, FindingScope.Cluster,
-        "The clock of the leader was set back within the last day.");
+        "The leader's clock was set back within the last day.");
 
     public static FindingCode MemberNotAsked { get; } = new(
         "member-not-asked", FindingTopic.Members, FindingScope.AllMembers,
-        "`webetcd console` does not ask some members, because their addresses are not among its endpoints.");
+        "`webetcd console` does not query some members, because their addresses are not among its endpoints.");
 
     /// <summary>Whether the code with this name says that there is no quorum or no leader.</summary>
     public static bool MeansNoLeader(string name) => name == NoQuorum.Name || name == NoLeader.Name;

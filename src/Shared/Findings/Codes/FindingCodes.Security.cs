@@ -8,11 +8,11 @@ public static partial class FindingCodes
 
     public static FindingCode SecretFile { get; } = new(
         "secret-file", FindingTopic.Members, FindingScope.AllMembers,
-        "The secret files of the members or their withdrawals differ, or a rotation or the move to the secret file is not finished.");
+        "The members' secret files or revocations differ, or a rotation or the move to a secret file is unfinished.");
 
     public static FindingCode BrowserNames { get; } = new(
         "browser-names", FindingTopic.Settings, FindingScope.ThisMember,
-        "The member's certificate has a name that the authority for browsers lacks.");
+        "The member's certificate has a name that the browser CA does not cover.");
 
     public static FindingCode SecretFileDates { get; } = new(
         "secret-file-dates", FindingTopic.Settings, FindingScope.ThisMember,
@@ -20,7 +20,7 @@ public static partial class FindingCodes
 
     public static FindingCode CertificateDates { get; } = new(
         "certificate-dates", FindingTopic.Settings, FindingScope.ThisMember,
-        "A certificate of the member expires soon, or is not valid.");
+        "One of the member's certificates expires soon, or is not valid.");
 
     public static FindingCode IntermediateDates { get; } = new(
         "intermediate-dates", FindingTopic.Settings, FindingScope.ThisMember,
@@ -28,7 +28,7 @@ public static partial class FindingCodes
 
     public static FindingCode AuthorityDates { get; } = new(
         "authority-dates", FindingTopic.Settings, FindingScope.ThisMember,
-        "A certificate authority expires soon, or is not valid.");
+        "A CA certificate expires soon, or is not valid.");
 
     public static FindingCode ClientCertificateDates { get; } = new(
         "client-certificate-dates", FindingTopic.Settings, FindingScope.ThisMember,
@@ -39,5 +39,5 @@ public static partial class FindingCodes
 
     public static FindingCode TlsFileUnusable { get; } = new(
         "tls-file-unusable", FindingTopic.Settings, FindingScope.ThisMember,
-        "A file for TLS cannot be used, so the next start would fail.");
+        "A TLS file cannot be used, so the next start would fail.");
 }

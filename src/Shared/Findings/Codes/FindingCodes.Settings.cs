@@ -4,7 +4,7 @@ public static partial class FindingCodes
 {
     public static FindingCode OpenFileLimitLow { get; } = new(
         "open-file-limit-low", FindingTopic.Settings, FindingScope.ThisMember,
-        "The member may open fewer than 4,096 files.");
+        "The member's open file limit is below 4,096.");
 
     public static FindingCode LogOutputHangs { get; } = new(
         "log-output-hangs", FindingTopic.Settings, FindingScope.ThisMember,
@@ -16,7 +16,7 @@ public static partial class FindingCodes
 
     public static FindingCode NotificationFailed { get; } = new(
         "notification-failed", FindingTopic.Settings, FindingScope.Member,
-        "The receiver of `--notify-url` has not accepted the last message of a member.")
+        "The `--notify-url` webhook has not accepted a member's last message.")
     {
         Checks = [CheckNames.Notifications],
     };

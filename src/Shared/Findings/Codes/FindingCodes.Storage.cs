@@ -4,21 +4,21 @@ public static partial class FindingCodes
 {
     public static FindingCode NoSpace { get; } = new(
         "no-space", FindingTopic.Storage, FindingScope.Cluster,
-        "The alarm NOSPACE is active, so writes that add data are refused.")
+        "The NOSPACE alarm is active, so writes that add data are refused.")
     {
         Checks = [CheckNames.Alarms, CheckNames.Space],
     };
 
     public static FindingCode StoresDiffer { get; } = new(
         "stores-differ", FindingTopic.Storage, FindingScope.Cluster,
-        "The alarm CORRUPT is active, because members hold different data, or because it was not ended afterwards.")
+        "The CORRUPT alarm is active, because members hold different data, or because it was not disarmed afterwards.")
     {
         Checks = [CheckNames.Hashes, CheckNames.Alarms],
     };
 
     public static FindingCode HistoriesDiffer { get; } = new(
         "histories-differ", FindingTopic.Storage, FindingScope.Cluster,
-        "A member has stopped serving, because it is on another timeline than its leader.")
+        "A member has stopped serving, because it is on a different timeline from its leader.")
     {
         Checks = [CheckNames.Hashes],
     };
@@ -32,14 +32,14 @@ public static partial class FindingCodes
 
     public static FindingCode Fenced { get; } = new(
         "fenced", FindingTopic.Storage, FindingScope.Cluster,
-        "Another cluster has taken over, and has stopped the writes of this one.")
+        "Another cluster has taken over, and has blocked writes to this one.")
     {
         Checks = [CheckNames.Alarms],
     };
 
     public static FindingCode StoreNearlyFull { get; } = new(
         "store-nearly-full", FindingTopic.Storage, FindingScope.Member,
-        "The store of a member uses 80 % of its quota or more.")
+        "A member's store uses at least 80 % of its quota.")
     {
         Checks = [CheckNames.Space],
         HiddenBy = ["no-space"],
@@ -47,7 +47,7 @@ public static partial class FindingCodes
 
     public static FindingCode DiskNearlyFull { get; } = new(
         "disk-nearly-full", FindingTopic.Storage, FindingScope.Member,
-        "The disk of a member has less than 1 GiB free.")
+        "A member's disk has less than 1 GiB free.")
     {
         Checks = [CheckNames.Space],
         HiddenBy = ["no-space"],
@@ -55,7 +55,7 @@ public static partial class FindingCodes
 
     public static FindingCode LogCutShort { get; } = new(
         "log-cut-short", FindingTopic.Storage, FindingScope.ThisMember,
-        "At its start, the member found that the end of its WAL is missing.");
+        "At startup, the member found that the end of its WAL was missing.");
 
     public static FindingCode DataDamaged { get; } = new(
         "data-damaged", FindingTopic.Storage, FindingScope.Member,
@@ -75,7 +75,7 @@ public static partial class FindingCodes
 
     public static FindingCode StoreUncompared { get; } = new(
         "store-uncompared", FindingTopic.Storage, FindingScope.Member,
-        "The hash of the store of a member could not be compared several times in a row.");
+        "Several consecutive attempts to compare a member's store hash have failed.");
 
     public static FindingCode KeyMemoryNearlyFull { get; } = new(
         "key-memory-nearly-full", FindingTopic.Storage, FindingScope.Cluster,
@@ -87,7 +87,7 @@ public static partial class FindingCodes
 
     public static FindingCode ConnectionMemoryFull { get; } = new(
         "connection-memory-full", FindingTopic.Storage, FindingScope.ThisMember,
-        "The member has refused or ended connections, watchers or pages for lack of memory.")
+        "The member has refused or closed connections, watchers or dashboard pages for lack of memory.")
     {
         EndsWithoutProof = true,
     };

@@ -63,7 +63,7 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
         if (losesTicket)
         {
             await Expect(page.Locator("#moved")).ToContainTextAsync($"{first.Name} stopped answering. Sign in on n");
-            await Expect(page.Locator("#moved")).ToContainTextAsync("to go on; your draft is kept.");
+            await Expect(page.Locator("#moved")).ToContainTextAsync("to continue; your draft is kept.");
             await Expect(page.Locator("input[name=name]")).ToHaveValueAsync("root");
             await ClusterUsers.SignInAsync(page);
         }
