@@ -41,14 +41,14 @@ public sealed class CompactionPlanTests
     {
         using RevisionStore store = Fill(Records);
 
-        CompactionResult result = store.Compact(revision => revision.Main > liveRecords && revision.Main < Records - 10, () => false, toleratedBytes: long.MaxValue);
-        Assert.Equal(isMoved ? Records - 11 - liveRecords : 0, result.DeletedRecords);
+        CompactionResult result = store.Compact(revision => revision.Main > liveRecords, () => false, toleratedBytes: long.MaxValue);
+        Assert.Equal(isMoved ? Records + 1 - liveRecords : 0, result.DeletedRecords);
     }
 
     [Theory]
     [InlineData(8, 1, long.MaxValue, true)]
-    [InlineData(100, 11, long.MaxValue, false)]
-    [InlineData(100, 12, long.MaxValue, true)]
+    [InlineData(100, 30, long.MaxValue, false)]
+    [InlineData(100, 34, long.MaxValue, true)]
     [InlineData(100, 3, 1000, false)]
     [InlineData(100, 4, 1000, true)]
     [InlineData(100, 1, 0, true)]

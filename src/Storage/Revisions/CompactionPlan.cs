@@ -11,9 +11,6 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     /// <summary>A compaction moves up to this many live bytes to free one. So obsolete records that stay take less than half the space of the live ones.</summary>
     private const int MovedPerFreedByte = 2;
 
-    /// <summary>The same limit if at most one file has to be moved.</summary>
-    private const int QuicklyMovedPerFreedByte = 8;
-
     /// <summary>The same limit if the store is larger than is tolerated. Its live records alone may make it so.</summary>
     private const int UrgentlyMovedPerFreedByte = 32;
 
@@ -134,10 +131,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
         Step[] rest = _steps[worthwhileSteps..(NumberOf(ObsoleteEnd - 1) + 1)];
         long leftBytes = rest.Sum(step => step.ObsoleteBytes);
         long movedBytes = rest.Sum(step => step.KeptBytes);
-
-        // Moving one file is quick, but doing so every few minutes for a few bytes wears out a disk.
-        long quickBytes = Math.Clamp(QuicklyMovedPerFreedByte * leftBytes, _layout.PageBytes, 1L << _layout.SegmentBits);
-        bool isQuick = movedBytes <= quickBytes;
+        bool isQuick = movedBytes <= _layout.PageBytes;
         bool isTooLarge = _steps.Sum(step => step.KeptBytes) + leftBytes > toleratedBytes;
         bool needsSpace = toleratedBytes == 0
             || freeDiskBytes < 2 * leftBytes
