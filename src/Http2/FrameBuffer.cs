@@ -22,6 +22,12 @@ internal sealed class FrameBuffer
     /// <summary>Adds a frame and returns the memory for its payload.</summary>
     public Span<byte> Add(int payloadLength, Http2FrameType type, byte flags, int streamId)
     {
+        if (type == Http2FrameType.Ping && _buffer.Length == 0)
+        {
+            // Thousands of idle connections may get a ping at once, and the pool keeps only dozens of buffers.
+            _buffer = Http2Buffers.Pool.Rent(Http2Frame.HeaderSize + payloadLength);
+        }
+
         Span<byte> frame = Reserve(Http2Frame.HeaderSize + payloadLength);
         Http2Frame.Write(frame, payloadLength, type, flags, streamId);
         return frame[Http2Frame.HeaderSize..];

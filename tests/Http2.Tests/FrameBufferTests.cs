@@ -4,6 +4,28 @@ namespace WebEtcd.Http2.Tests;
 
 public sealed class FrameBufferTests
 {
+    [Fact]
+    public void A_ping_alone_takes_a_small_buffer()
+    {
+        var frames = new FrameBuffer();
+        frames.Add(8, Http2FrameType.Ping, Http2Flags.None, 0);
+        Assert.InRange(frames.Take().SingleBuffer.Length, 17, 64);
+    }
+
+    [Fact]
+    public void Frames_before_and_after_a_ping_stay_whole()
+    {
+        var frames = new FrameBuffer();
+        frames.Add(8, Http2FrameType.Ping, Http2Flags.None, 0).Fill(1);
+        frames.Add(100, Http2FrameType.Data, Http2Flags.None, 1).Fill(2);
+        frames.Add(8, Http2FrameType.Ping, Http2Flags.None, 0).Fill(3);
+
+        FrameBatch batch = frames.Take();
+        Assert.Equal(Enumerable.Repeat((byte)1, 8), batch.SingleBuffer[9..17]);
+        Assert.Equal(Enumerable.Repeat((byte)2, 100), batch.SingleBuffer[26..126]);
+        Assert.Equal(Enumerable.Repeat((byte)3, 8), batch.SingleBuffer[135..batch.Length]);
+    }
+
     private const int Stream = 3;
 
     /// <summary>Small and large payloads, with other frames between them, arrive unchanged.</summary>
