@@ -20,8 +20,8 @@ internal static class CostRows
     /// <summary>Longer than the interval of WebEtcd's snapshots, which write what the store holds in memory.</summary>
     private static readonly TimeSpan FlushTime = TimeSpan.FromSeconds(35);
 
-    /// <summary>WebEtcd pings each silent client once in this time.</summary>
-    private static readonly TimeSpan PingRound = TimeSpan.FromSeconds(61);
+    /// <summary>In this time, WebEtcd pings each silent client twice, and Go collects etcd's garbage once.</summary>
+    private static readonly TimeSpan IdleCycle = TimeSpan.FromSeconds(122);
 
     public static IEnumerable<Row> All(CompareOptions options)
     {
@@ -99,7 +99,7 @@ internal static class CostRows
             await Task.Delay(FootprintRows.GarbageReturnTime);
             double before = server.CpuSeconds;
             var clock = Stopwatch.StartNew();
-            await Task.Delay(PingRound);
+            await Task.Delay(IdleCycle);
             double msPerMinute = 1000 * (server.CpuSeconds - before) / clock.Elapsed.TotalMinutes;
             return new Sample(msPerMinute, Errors: connections.Count(connection => connection.Error is not null));
         }
