@@ -45,6 +45,16 @@ public sealed class CompactionPlanTests
         Assert.Equal(isMoved ? Records + 1 - liveRecords : 0, result.DeletedRecords);
     }
 
+    [Fact]
+    public void Obsolete_records_in_a_mostly_live_last_step_stay_until_a_purge()
+    {
+        using RevisionStore store = Fill(Records);
+        static bool IsObsolete(Revision revision) => revision.Main is > 1000 and < Records - 10;
+
+        Assert.Equal(985, store.Compact(IsObsolete, () => false, toleratedBytes: long.MaxValue).DeletedRecords);
+        Assert.Equal(4, store.Compact(IsObsolete, () => false, toleratedBytes: 0).DeletedRecords);
+    }
+
     [Theory]
     [InlineData(8, 1, long.MaxValue, true)]
     [InlineData(100, 30, long.MaxValue, false)]
