@@ -4,6 +4,8 @@ namespace WebEtcd.Http2.Tests;
 
 public sealed class FrameBufferTests
 {
+    private const int Stream = 3;
+
     [Fact]
     public void A_ping_alone_takes_a_small_buffer()
     {
@@ -25,8 +27,6 @@ public sealed class FrameBufferTests
         Assert.Equal(Enumerable.Repeat((byte)2, 100), batch.SingleBuffer[26..126]);
         Assert.Equal(Enumerable.Repeat((byte)3, 8), batch.SingleBuffer[135..batch.Length]);
     }
-
-    private const int Stream = 3;
 
     /// <summary>Small and large payloads, with other frames between them, arrive unchanged.</summary>
     [Theory]

@@ -110,12 +110,18 @@ internal static class FollowMetrics
 {
     public static IEnumerable<MetricFamily> Families(IFollowService follow)
     {
-        yield return MetricFamily.Gauge("webetcd_follow_is_copy", "Whether this cluster is a standby (1), or has taken over (0).", () => follow.Current.Phase == FollowPhase.Independent ? 0 : 1);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_is_copy",
+            "Whether this cluster is a standby (1), or has taken over (0).",
+            () => follow.Current.Phase == FollowPhase.Independent ? 0 : 1);
         yield return MetricFamily.Gauge(
             "webetcd_follow_lag_revisions",
             "Known revisions of the source cluster that this member lacks; 0 after a takeover.",
             () => LagOf(follow.Current));
-        yield return MetricFamily.Gauge("webetcd_follow_source_revision", "Last known revision of the source cluster.", () => follow.Current.SourceRevision);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_source_revision",
+            "Last known revision of the source cluster.",
+            () => follow.Current.SourceRevision);
         yield return MetricFamily.Gauge(
             "webetcd_follow_source_seen_timestamp_seconds",
             "Unix time of the source cluster's last response; 0 if unknown.",
@@ -124,7 +130,10 @@ internal static class FollowMetrics
             "webetcd_follow_source_writes_per_second",
             "The source cluster's recent write rate, in revisions per second; 0 if unknown.",
             () => follow.Current.SourceWritesPerSecond);
-        yield return MetricFamily.Gauge("webetcd_follow_differs", "Whether the last comparison found a difference (1) or not (0).", () => follow.Current.LastComparison is { AreEqual: false } ? 1 : 0);
+        yield return MetricFamily.Gauge(
+            "webetcd_follow_differs",
+            "Whether the last comparison found a difference (1) or not (0).",
+            () => follow.Current.LastComparison is { AreEqual: false } ? 1 : 0);
         yield return MetricFamily.Gauge(
             "webetcd_follow_other_history",
             "Whether replication has stopped because the source cluster has a different history (1) or not (0).",
