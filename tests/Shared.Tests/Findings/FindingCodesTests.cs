@@ -14,7 +14,7 @@ public sealed class FindingCodesTests
         Each [finding](../monitoring.md) has a code, which stays the same in later versions.
         Its subject is the name of the member that it is about, or empty if it is about the cluster.
         Programs and alert routes should match these two, because titles change.
-        In the codes, *place* means backup location, *copy* standby cluster, and *authority* CA.
+        In the codes, *place* means backup location, *copy* means standby cluster, and *authority* means CA.
 
         This page is generated from the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
