@@ -71,11 +71,11 @@ public sealed class TraceJourneyTests(ChromiumFixture chromium) : ClusterTest
     }
 
     [Fact]
-    public async Task A_member_of_the_latest_release_has_only_the_arrows_that_others_saw()
+    public async Task A_member_of_the_first_release_has_only_the_arrows_that_others_saw()
     {
         ServerCluster cluster = Prepare(new ClusterOptions { Size = 2, Flags = Flags });
         (ClusterMember serving, ClusterMember released) = (cluster.Members[0], cluster.Members[1]);
-        released.Program = ServerProgram.Released(Release.Latest);
+        released.Program = ServerProgram.Released(Release.First);
         await cluster.StartAsync();
         await MakeLeaderAsync(cluster, serving);
         await using Window window = await chromium.OpenAsync(new Uri(serving.Ports.ClientUrl));
