@@ -25,6 +25,7 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
     private readonly ConcurrentDictionary<string, StoredToken> _tokens = new(StringComparer.Ordinal);
     private readonly long _timeToLiveMs = (long)timeToLive.TotalMilliseconds;
     private readonly Lock _gate = new();
+    private readonly Dictionary<(string Fingerprint, ulong Index), Task<StoredToken?>> _lookups = [];
     private long _nextSweepMs;
     private long _invalidationCount;
     private volatile TaskCompletionSource _cleared = NewSignal();
@@ -58,7 +59,7 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
             await Task.Delay(PollInterval, clock.Time, cancellation);
         }
 
-        StoredToken? storedToken = Find(fingerprint, index) ?? await LookUpOnPeersAsync(fingerprint, index, cancellation);
+        StoredToken? storedToken = Find(fingerprint, index) ?? await ShareLookupAsync(fingerprint, index, cancellation);
         if (storedToken is null)
         {
             return null;
@@ -191,6 +192,48 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
 
     private StoredToken? Find(string fingerprint, ulong index) =>
         _tokens.TryGetValue(fingerprint, out StoredToken? storedToken) && storedToken.Index == index && storedToken.ExpiresMs > clock.NowMs ? storedToken : null;
+
+    /// <summary>Callers with the same token share a lookup, because one stream can bring thousands of renewals at once.</summary>
+    private async Task<StoredToken?> ShareLookupAsync(string fingerprint, ulong index, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            Task<StoredToken?>? lookup;
+            lock (_lookups)
+            {
+                if (!_lookups.TryGetValue((fingerprint, index), out lookup))
+                {
+                    _lookups[(fingerprint, index)] = lookup = LookUpAndForgetAsync(fingerprint, index, cancellation);
+                }
+            }
+
+            try
+            {
+                return await lookup.WaitAsync(cancellation);
+            }
+            catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+            {
+                // The caller that began the lookup has left.
+            }
+        }
+    }
+
+    private async Task<StoredToken?> LookUpAndForgetAsync(string fingerprint, ulong index, CancellationToken cancellation)
+    {
+        try
+        {
+            // The caller adds this task to the table first. The previous lookup may have stored the token a moment ago.
+            await Task.Yield();
+            return Find(fingerprint, index) ?? await LookUpOnPeersAsync(fingerprint, index, cancellation);
+        }
+        finally
+        {
+            lock (_lookups)
+            {
+                _lookups.Remove((fingerprint, index));
+            }
+        }
+    }
 
     private async ValueTask<StoredToken?> LookUpOnPeersAsync(string fingerprint, ulong index, CancellationToken cancellation)
     {

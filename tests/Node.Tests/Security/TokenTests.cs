@@ -44,6 +44,23 @@ public sealed class TokenTests
     }
 
     [Fact]
+    public async Task Simultaneous_calls_share_a_lookup_even_if_the_first_is_canceled()
+    {
+        var answer = new TaskCompletionSource();
+        _witness.Delay = answer.Task;
+        using var leaving = new CancellationTokenSource();
+        Task first = _here.ReadAsync(_token, 1, leaving.Token).AsTask();
+        Task<string?>[] others = [.. Enumerable.Range(0, 100).Select(_ => ReadAsync())];
+
+        await leaving.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        answer.SetResult();
+
+        Assert.All(await Task.WhenAll(others).Soon(), user => Assert.Equal(User, user));
+        Assert.Equal(1, _witness.Asked);
+    }
+
+    [Fact]
     public async Task A_token_in_use_elsewhere_does_not_expire_here()
     {
         Assert.Equal(User, await ReadAsync());
@@ -165,12 +182,16 @@ public sealed class TokenTests
 
         public Action Meanwhile { get; set; } = () => { };
 
-        public Task<FindTokenResponse?> FindAsync(FindTokenRequest request, CancellationToken cancellation)
+        public Task Delay { get; set; } = Task.CompletedTask;
+
+        public async Task<FindTokenResponse?> FindAsync(FindTokenRequest request, CancellationToken cancellation)
         {
+            await Delay.WaitAsync(cancellation);
+            cancellation.ThrowIfCancellationRequested();
             Asked++;
             FindTokenResponse answer = there.Answer(request);
             Meanwhile();
-            return Task.FromResult(answer.User.Length > 0 ? answer : null);
+            return answer.User.Length > 0 ? answer : null;
         }
     }
 }
