@@ -45,7 +45,7 @@ public sealed class EtcdStateMachine
         _store = store;
         Kv = new MvccStore(store);
         Watches = new WatchableStore(Kv, options.Watches);
-        Leases = new Lessor(options.MinLeaseTtlSeconds);
+        Leases = new Lessor(options.MinLeaseTtlSeconds, options.LeaseTimes);
         Alarms = new AlarmStore();
         Membership = new MembershipStore(options.MaxLearners);
         Auth = new AuthStore();
@@ -422,4 +422,7 @@ public sealed class StateMachineOptions
 
     /// <summary>Minimum time to live of a lease, in seconds. A shorter time is raised to the minimum. etcd uses 1.5 election timeouts, rounded up.</summary>
     public long MinLeaseTtlSeconds { get; init; } = 2;
+
+    /// <summary>Null for those of the default election timeout.</summary>
+    public LeaseTimes? LeaseTimes { get; init; }
 }

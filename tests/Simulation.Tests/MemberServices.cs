@@ -37,6 +37,7 @@ internal sealed class MemberServices
         Leases = new LeaseService(stateMachine, Proposer, runtime.Consensus.Reads, runtime.Headers, leader, Gate, callers, runtime.Clock);
         Expirer = new ExpiredLeaseRevoker(
             stateMachine, Proposer, runtime.Consensus.Reads, runtime.Consensus.State, runtime.Clock, runtime.Events, runtime.Meters, NullLogger<ExpiredLeaseRevoker>.Instance);
+        Checkpointer = new LeaseCheckpointer(stateMachine, Proposer, runtime.Consensus.State, runtime.Clock, NullLogger<LeaseCheckpointer>.Instance);
         Learners = new LearnerProgress(runtime.Consensus.Inbox);
         runtime.Peers.Calls.Add(PeerMethod.LeaseKeepAlive, Leases.AnswerKeepAliveAsync);
         runtime.Peers.Calls.Add(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync);
@@ -60,8 +61,9 @@ internal sealed class MemberServices
 
     public LeaseService Leases { get; }
 
-    /// <summary>Its timer is not started: the simulation makes it look for expired leases.</summary>
     public ExpiredLeaseRevoker Expirer { get; }
+
+    public LeaseCheckpointer Checkpointer { get; }
 
     public LearnerProgress Learners { get; }
 

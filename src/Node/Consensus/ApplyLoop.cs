@@ -49,7 +49,7 @@ internal sealed class ApplyLoop : IDisposable
 
     /// <summary>
     /// Called with each new term when its first entry is applied, on the thread that applies the entry. No entry of an earlier term can follow. The callback
-    /// must return at once.
+    /// must not wait.
     /// </summary>
     public Action<ulong>? TermBegan { get; set; }
 
@@ -67,7 +67,21 @@ internal sealed class ApplyLoop : IDisposable
     /// <summary>Whether the raft thread applies all batches itself. For simulations, which run on one thread.</summary>
     public bool AppliesInline { get; init; }
 
+    /// <summary>With <see cref="AppliesInline"/>: whether batches wait for <see cref="ApplyQueued"/>, as they wait for a busy thread.</summary>
+    public bool IsDelayed { get; set; }
+
     public void Start() => _thread.Start();
+
+    /// <summary>With <see cref="AppliesInline"/>: does the work of the loop's own thread, up to this index.</summary>
+    public void ApplyQueued(ulong maxIndex = ulong.MaxValue)
+    {
+        while (_queue.TryPeek(out IReadOnlyList<Entry>? entries) && entries[^1].Index <= maxIndex)
+        {
+            _queue.Dequeue();
+            ApplyBatch(entries);
+            Memory?.Release(PeerAdmission.PayloadBytesOf(entries));
+        }
+    }
 
     /// <summary>Number of entries that are committed but not applied. Above a limit, new proposals are rejected.</summary>
     public ulong Backlog
@@ -91,7 +105,7 @@ internal sealed class ApplyLoop : IDisposable
                 return;
             }
 
-            if (!AppliesInline && (_isApplying || _queue.Count > 0 || !IsCheap(entries)))
+            if (_isApplying || _queue.Count > 0 || (AppliesInline ? IsDelayed : !IsCheap(entries)))
             {
                 Memory?.Take(PeerAdmission.PayloadBytesOf(entries));
                 _queue.Enqueue(entries);
@@ -111,6 +125,11 @@ internal sealed class ApplyLoop : IDisposable
     /// <exception cref="OperationCanceledException">The loop is stopping or has failed: submitted entries may never be applied.</exception>
     public void RunExclusive(Action work)
     {
+        if (AppliesInline)
+        {
+            ApplyQueued();
+        }
+
         lock (_queueLock)
         {
             while ((_isApplying || _queue.Count > 0) && !_stopping && !_hasFailed)
@@ -228,11 +247,11 @@ internal sealed class ApplyLoop : IDisposable
 
     private void ApplyBatch(IReadOnlyList<Entry> entries)
     {
-        long nowMs = _clock.NowMs;
         long startTimestamp = Stopwatch.GetTimestamp();
         for (int i = 0; i < entries.Count; i++)
         {
-            ApplyEntry(entries[i], nowMs);
+            // A lease counts from its own entry, because a batch can take longer than its time to live.
+            ApplyEntry(entries[i], _clock.NowMs);
         }
 
         ResponseMeter?.EndBatch();
@@ -246,8 +265,10 @@ internal sealed class ApplyLoop : IDisposable
         {
             // Each leader begins its term with an empty entry.
             _stateMachine.Apply(entry.Index, entry.Term, null, nowMs);
-            _state.AppliedIndex = entry.Index;
+
+            // Before the index, because renewals that wait for it must find the lessor promoted.
             BeginTerm(entry.Term);
+            _state.AppliedIndex = entry.Index;
             return;
         }
 

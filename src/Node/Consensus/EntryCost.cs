@@ -47,32 +47,7 @@ internal static class EntryCost
     };
 
     /// <summary>True for an empty entry, a put, a lease grant or an alarm. Does not decode transactions.</summary>
-    public static bool IsCheap(ReadOnlySpan<byte> payload)
-    {
-        if (payload.IsEmpty)
-        {
-            return true;
-        }
-
-        if (payload.Length > MaxCheapBytes)
-        {
-            return false;
-        }
-
-        // The first field is the id, with a tag of one byte. The number of the second field shows the type of the request.
-        int position = 1;
-        while (position < payload.Length && payload[position] >= 0x80)
-        {
-            position++;
-        }
-
-        position++;
-        if (position >= payload.Length)
-        {
-            return true;
-        }
-
-        int fieldNumber = payload[position] >> 3;
-        return fieldNumber is InternalRaftRequest.PutFieldNumber or InternalRaftRequest.LeaseGrantFieldNumber or InternalRaftRequest.AlarmFieldNumber;
-    }
+    public static bool IsCheap(ReadOnlySpan<byte> payload) => payload.Length <= MaxCheapBytes
+        && EntryPayload.RequestFieldOf(payload)
+            is 0 or InternalRaftRequest.PutFieldNumber or InternalRaftRequest.LeaseGrantFieldNumber or InternalRaftRequest.AlarmFieldNumber;
 }

@@ -46,6 +46,20 @@ internal static class EntryPayload
         }
     }
 
+    /// <summary>The field number of the request's type, without decoding it; 0 for no request. Exact only for numbers below 16.</summary>
+    public static int RequestFieldOf(ReadOnlySpan<byte> payload)
+    {
+        // The first field is the id, with a tag of one byte. The second field is the request.
+        int position = 1;
+        while (position < payload.Length && payload[position] >= 0x80)
+        {
+            position++;
+        }
+
+        position++;
+        return position < payload.Length ? payload[position] >> 3 : 0;
+    }
+
     private static InternalRaftRequest DecodeDeeplyNested(ReadOnlyMemory<byte> payload)
     {
         MemoryMarshal.TryGetArray(payload, out ArraySegment<byte> bytes);

@@ -95,6 +95,9 @@ internal sealed class Proposal(ulong id, InternalRaftRequest request, byte[] pay
         Payload = [.. Payload];
     }
 
+    /// <summary>Call after a change of <see cref="Request"/>, before it is proposed. Raft thread only.</summary>
+    public void EncodeAgain() => Payload = EntryPayload.Encode(Request);
+
     /// <summary>Call before <see cref="Complete"/>, with timestamps of the begin and the end of applying the entry.</summary>
     public void SetApplied(ulong index, long startedAt, long endedAt)
     {

@@ -21,6 +21,7 @@ internal sealed class RaftLoop
     private readonly Divergence _divergence;
     private readonly TermMarks _marks;
     private readonly Resignation _resignation;
+    private readonly LeaseDecisions _leaseDecisions;
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
     private readonly Action<long> _onTick;
@@ -37,6 +38,7 @@ internal sealed class RaftLoop
         ReadyProcessor processor,
         DeferredCommitMessages commitMessages,
         WaitingProposals waitingProposals,
+        LeaseDecisions leaseDecisions,
         Divergence divergence,
         TermMarks marks,
         Resignation resignation,
@@ -49,6 +51,7 @@ internal sealed class RaftLoop
         _resignation = resignation;
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
+        _leaseDecisions = leaseDecisions;
         _node = node;
         _processor = processor;
         _clock = clock;
@@ -116,6 +119,7 @@ internal sealed class RaftLoop
 
     private void HandleWork(DriverInbox.Work work)
     {
+        ProposeLeaseDecisions(work.Proposals);
         if (_heldMessages.Count > 0 && !_node.IsTransferringLeadership)
         {
             _heldMessages.ForEach(ProcessMessage);
@@ -166,6 +170,37 @@ internal sealed class RaftLoop
         if (_node.Step(message) == RaftResult.HistoryConflict)
         {
             _divergence.Declare(DivergenceProof.Log, $"it has committed entries that the leader of term {message.Term} lacks");
+        }
+    }
+
+    /// <summary>Takes them out of the list. They go first in a step, because only the entries of earlier steps have been in a <see cref="Ready"/>.</summary>
+    private void ProposeLeaseDecisions(List<Proposal> proposals)
+    {
+        if (!proposals.Exists(LeaseDecisions.IsDecision))
+        {
+            return;
+        }
+
+        // An overdue checkpoint does not hold them back: they cannot wait, and need little memory.
+        EtcdError? obstacle = _waitingProposals.FindObstacle(_node);
+        bool mayDecide = _leaseDecisions.MayDecide(_node) && (obstacle is null || obstacle == EtcdErrors.TooManyRequests);
+        List<Proposal> admitted = [];
+        foreach (Proposal proposal in proposals.Where(LeaseDecisions.IsDecision))
+        {
+            if (mayDecide && _leaseDecisions.Admit(proposal, _processor.LastIndex + (ulong)admitted.Count + 1))
+            {
+                admitted.Add(proposal);
+            }
+            else
+            {
+                _processor.Reject(proposal, mayDecide ? EtcdErrors.LeaseNotFound : EtcdErrors.NotLeader);
+            }
+        }
+
+        proposals.RemoveAll(LeaseDecisions.IsDecision);
+        if (admitted.Count > 0)
+        {
+            Propose(admitted);
         }
     }
 

@@ -36,6 +36,7 @@ internal sealed class ReadIndexCoordinator(
     private long _dueMs = long.MaxValue;
     private ulong _lastContext = firstContext;
     private long _repeatedMs;
+    private (ulong Index, ReadRound? Round) _lastApplyWait;
     private volatile EtcdError? _closeError;
     private volatile LeaderProof? _leaderProof;
     private long _timedOutCount;
@@ -101,10 +102,12 @@ internal sealed class ReadIndexCoordinator(
     /// a confirmation that is up to half an election timeout old: a later leader restarts the time of every lease and adds an election timeout, so no lease
     /// renewed in that time expires too early. Thousands of renewals a second thus need two confirmations a second.
     /// </summary>
+    /// <param name="acceptsRecentProof">False to wait for a new confirmation, as a read does.</param>
     /// <exception cref="EtcdException">There was no confirmation within three election timeouts, after which another member probably leads; or the node is stopping.</exception>
-    public ValueTask WaitAsLeaderAsync(CancellationToken cancellation)
+    public ValueTask WaitAsLeaderAsync(bool acceptsRecentProof, CancellationToken cancellation)
     {
-        Task confirmed = _closeError is null && !state.SoleVoter.IsValid && HasRecentLeaderProof() ? WhenAppliedAsync(state.CommitIndex) : AskAsync();
+        bool hasProof = acceptsRecentProof && _closeError is null && !state.SoleVoter.IsValid && HasRecentLeaderProof();
+        Task confirmed = hasProof ? WhenAppliedAsync(state.CommitIndex) : AskAsync();
         return confirmed.IsCompletedSuccessfully
             ? ValueTask.CompletedTask
             : new ValueTask(WaitWithTimeoutAsync(confirmed, Math.Min(timeoutMs, 3 * ElectionTimeoutMs), cancellation));
@@ -302,7 +305,7 @@ internal sealed class ReadIndexCoordinator(
             return Task.CompletedTask;
         }
 
-        var round = new ReadRound(isSingleThreaded) { HasWaiters = true };
+        ReadRound round;
         lock (_gate)
         {
             if (_closeError is { } closeError)
@@ -310,6 +313,14 @@ internal sealed class ReadIndexCoordinator(
                 return Task.FromException(new EtcdException(closeError));
             }
 
+            // A burst of renewals shares one round. Too many unapplied rounds would hold back reads.
+            if (_lastApplyWait.Round is { } shared && _lastApplyWait.Index == index)
+            {
+                return shared.Completion.Task;
+            }
+
+            round = new ReadRound(isSingleThreaded) { HasWaiters = true };
+            _lastApplyWait = (index, round);
             _confirmedRounds.Enqueue((index, round));
         }
 

@@ -20,6 +20,7 @@ internal sealed class ReadyProcessor(
     ProposalTracker tracker,
     ConsensusState state,
     LessorLeadership lessor,
+    ReusedLeaseIds reusedLeaseIds,
     IPeerTransport peers,
     DeferredCommitMessages commitMessages,
     SnapshotInstaller snapshots,
@@ -37,6 +38,8 @@ internal sealed class ReadyProcessor(
     public long DueMs => writer.HasFlushed ? 0 : Math.Min(Math.Min(commitMessages.DueMs, reads.DueMs), writer.CommitDueMs);
 
     public TraceRecording? Trace => state.Trace;
+
+    public ulong LastIndex => log.LastIndex;
 
     /// <summary>Delivers the messages whose sync has ended.</summary>
     public void BeginStep(RaftNode node)
@@ -64,6 +67,7 @@ internal sealed class ReadyProcessor(
                 snapshots.Install(snapshot, _lastHardState);
             }
 
+            reusedLeaseIds.Observe(ready.Entries);
             writer.HandOff(ready);
             Trace?.OnReady(ready);
             if (wait != DiskWait.None)
@@ -130,9 +134,10 @@ internal sealed class ReadyProcessor(
                 state.SoleVoter.Invalidate();
             }
 
-            lessor.RoleChanged(softState.Role);
             _lastSoftState = softState;
         }
+
+        lessor.Observe(_lastSoftState.Role, hardState.Term);
 
         if (hasNewLeader || hasNewTerm)
         {

@@ -155,6 +155,8 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
 /// <summary>Leases of a cluster that forwards writes. The source counts them down, so it also answers questions about them.</summary>
 internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder forwarder, Authorizer authorizer, EtcdStateMachine machine) : ILeaseService
 {
+    private readonly ForwardingLimiter _renewals = new();
+
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
     {
         if (!forwarder.IsOn)
@@ -185,7 +187,15 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
         }
 
         await CheckAsync(request.ID, context);
-        return await forwarder.RenewAsync(request, context.Cancellation);
+        await _renewals.TakeAsync(context);
+        try
+        {
+            return await forwarder.RenewAsync(request, context.Cancellation);
+        }
+        finally
+        {
+            _renewals.Release(context);
+        }
     }
 
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)

@@ -47,7 +47,7 @@ internal sealed class LeaseBridge(IFollowSource source, CopyCluster cluster, Fol
 
     public bool MayRevoke(long id)
     {
-        if (cluster.CurrentPhase != Phase.Independent || HasOutlivedSource(id, UnreachableTime))
+        if (!MayLiveAtSource(id))
         {
             return true;
         }
@@ -61,6 +61,19 @@ internal sealed class LeaseBridge(IFollowSource source, CopyCluster cluster, Fol
 
             _expired.TryAdd(id, null);
             return false;
+        }
+    }
+
+    public bool MayExtend(long id)
+    {
+        if (!MayLiveAtSource(id))
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            return _shared?.Contains(id) != false && !_released.Contains(id);
         }
     }
 
@@ -116,6 +129,8 @@ internal sealed class LeaseBridge(IFollowSource source, CopyCluster cluster, Fol
             _shared = null;
         }
     }
+
+    private bool MayLiveAtSource(long id) => cluster.CurrentPhase == Phase.Independent && !HasOutlivedSource(id, UnreachableTime);
 
     /// <summary>Whether the last renewal that the source can have accepted has run out.</summary>
     private bool HasOutlivedSource(long id, TimeSpan extraTime)

@@ -14,6 +14,7 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Lease;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
@@ -44,6 +45,9 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
     public LogRules LogRules { get; init; } = new();
 
     public ReadRules ReadRules { get; init; } = new();
+
+    /// <summary>Null for those of the election timeout in the options.</summary>
+    public LeaseTimes? LeaseTimes { get; init; }
 }
 
 /// <summary>Stored state and the threads that maintain it.</summary>
@@ -220,7 +224,7 @@ internal sealed class NodeRuntime : IDisposable
         var presence = new LeaderPresence(clock.Time, TimeSpan.FromMilliseconds(options.Raft.ElectionTimeoutMs));
         var state = new ConsensusState { Pressure = storage.Pressure, Leader = presence, DiskHold = new DiskHold(clock, options.Raft.ElectionTimeoutMs) };
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
-        EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory);
+        EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory, environment.LeaseTimes);
         RecoveredLog recovered = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
         EntryStore log = recovered.Entries;
         storageEvents.Connect(events, failStop.Trip);
@@ -328,6 +332,8 @@ internal sealed class NodeRuntime : IDisposable
         // Raft and its thread.
         var confChanges = new ConfChangeApplier(machine, apply, tracker, state, identity.MemberId, peerDirectory, events);
         var leaseLeadership = new LessorLeadership(machine.Leases, clock, options.Raft.ElectionTimeoutMs);
+        var reusedLeaseIds = new ReusedLeaseIds(state);
+        var leaseDecisions = new LeaseDecisions(machine.Leases, leaseLeadership, reusedLeaseIds, clock);
         var commitMessages = new DeferredCommitMessages(clock);
         var logTrimmer = new LogTrimmer(log, memory.Log, storage.CatchUpEntries);
         var marks = new TermMarks(machine, transport, divergence);
@@ -335,7 +341,7 @@ internal sealed class NodeRuntime : IDisposable
             storage, log, recovered.HardState, state, environment.LogRules, memory.Peers, times, clock);
         var processor = new ReadyProcessor(
             writer, environment.LogRules, log, logTrimmer, apply, confChanges, reads, tracker, state,
-            leaseLeadership, transport, commitMessages, snapshotInstaller, marks, times);
+            leaseLeadership, reusedLeaseIds, transport, commitMessages, snapshotInstaller, marks, times);
         var resignation = new Resignation(state, transport, clock, options.Raft);
         var commitDelay = new CommitDelayMeter(options.Raft.HeartbeatIntervalMs);
         var eventText = new RaftEventText(identity.MemberId, memberNames.Of) { HasResignedIn = term => state.Resignation?.Term == term };
@@ -361,8 +367,13 @@ internal sealed class NodeRuntime : IDisposable
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
         var loop = new RaftLoop(
-            raft, processor, commitMessages, waitingProposals, divergence, marks, resignation, clock, options.Raft.HeartbeatIntervalMs, OnTick);
-        apply.TermBegan = term => inbox.Post(_ => loop.OnTermBegan(term));
+            raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation,
+            clock, options.Raft.HeartbeatIntervalMs, OnTick);
+        apply.TermBegan = term =>
+        {
+            inbox.Post(_ => loop.OnTermBegan(term));
+            leaseLeadership.OnTermBegan(term);
+        };
         var driver = new RaftDriver(
             loop, writer, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
         var watchFeeder = new WatchFeeder(machine.Watches, clock, failStop.Trip);

@@ -31,7 +31,9 @@ internal sealed partial class ExpiredLeaseRevoker(
 
     private readonly LogSummary _failures = new("failed revocations of expired leases", LogLevel.Warning, logger, clock.Time);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    internal async Task RunAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, clock.Time);
         while (await timer.WaitForNextTickAsync(stoppingToken))
@@ -45,6 +47,7 @@ internal sealed partial class ExpiredLeaseRevoker(
     {
         if (state.Role != RaftRole.Leader || stateMachine.Leases.Count == 0)
         {
+            stateMachine.Leases.BeginRound(clock.NowMs, (long)IdleInterval.TotalMilliseconds);
             return false;
         }
 
@@ -53,7 +56,9 @@ internal sealed partial class ExpiredLeaseRevoker(
         {
             // Confirm leadership before reading the leases, so that renewals in the meantime count.
             await reads.WaitAsync(cancellation);
-            stateMachine.Leases.TakeExpired(clock.NowMs, MaxLeasesPerRound, expired);
+            long nowMs = clock.NowMs;
+            stateMachine.Leases.BeginRound(nowMs, (long)Interval.TotalMilliseconds);
+            stateMachine.Leases.TakeExpired(nowMs, MaxLeasesPerRound, expired);
             expired.RemoveAll(id => observer?.MayRevoke(id) == false);
             foreach (Task<(long Id, EtcdError? Error)> revocation in expired.Select(id => RevokeAsync(id, cancellation)).ToList())
             {

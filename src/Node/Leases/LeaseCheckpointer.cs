@@ -17,10 +17,9 @@ internal sealed partial class LeaseCheckpointer(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // etcd's limit.
-    private const int MaxLeasesPerEntry = 1000;
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    internal async Task RunAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, clock.Time);
         var dueLeases = new List<LeaseRecord>();
@@ -32,7 +31,7 @@ internal sealed partial class LeaseCheckpointer(
             }
 
             dueLeases.Clear();
-            if (stateMachine.Leases.TakeDueCheckpoints(clock.NowMs, MaxLeasesPerEntry, dueLeases) > 0)
+            if (stateMachine.Leases.TakeDueCheckpoints(clock.NowMs, CheckpointClearer.MaxLeasesPerEntry, dueLeases) > 0)
             {
                 await ProposeAsync(dueLeases, stoppingToken);
             }
@@ -46,6 +45,10 @@ internal sealed partial class LeaseCheckpointer(
         try
         {
             await proposer.ProposeAsLeaderAsync<LeaseCheckpointResponse>(new InternalRaftRequest { LeaseCheckpoint = request }, cancellation);
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.LeaseNotFound)
+        {
+            // All these leases were renewed or removed before the entry was appended.
         }
         catch (EtcdException error)
         {

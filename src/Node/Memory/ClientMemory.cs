@@ -18,6 +18,8 @@ internal sealed class ClientMemory(MemoryBudget budget, TimeProvider time, IHeap
 
     public QueuedEvents Events { get; } = new(budget.Events, time);
 
+    public RenewalMemory Renewals { get; } = new(budget);
+
     /// <summary>For services that run without a node.</summary>
     public static ClientMemory CreateDefault() => new(MemoryBudget.OfProcess(), TimeProvider.System);
 }

@@ -8,4 +8,7 @@ internal interface ILeaseObserver
 
     /// <summary>Whether a lease whose time is over may be revoked now. If not, the question is repeated some seconds later.</summary>
     bool MayRevoke(long id);
+
+    /// <summary>Whether a lease whose time is over may still get more time, because the other cluster may have renewed it.</summary>
+    bool MayExtend(long id);
 }

@@ -34,6 +34,9 @@ internal sealed class LeaseService(
     /// <summary>The keys of a lease are listed before their memory is known, so under a memory limit only one call lists them at a time.</summary>
     private readonly SemaphoreSlim _listing = new(1);
 
+    private readonly LeaseRenewer _renewer = new(stateMachine, proposer, reads, clock, observer);
+    private readonly ForwardingLimiter _forwarding = new();
+
     public void Dispose() => _listing.Dispose();
 
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
@@ -86,12 +89,37 @@ internal sealed class LeaseService(
 
         // Set the header before the renewal, so that its revision is not later than the state in which the lease is renewed.
         var response = new LeaseKeepAliveResponse { Header = headers.At(stateMachine.Kv.CurrentRevision), ID = request.ID };
-        response.TTL = await RunOnLeaderAsync(
-            () => RenewAsync(request.ID, context),
-            async () => (await leaderCalls.CallUnlessLeaderChangesAsync(
-                PeerMethod.LeaseKeepAlive, request, LeaseKeepAliveResponse.Parser.ParseFrom, context.Cancellation)).TTL,
-            context);
-        return response;
+        bool hasSlot = false;
+        try
+        {
+            response.TTL = await RunOnLeaderAsync(() => _renewer.RenewAsync(request.ID, context.Cancellation), ForwardAsync, context);
+            return response;
+        }
+        finally
+        {
+            if (hasSlot)
+            {
+                _forwarding.Release(context);
+            }
+        }
+
+        // The slot is kept between attempts, which limits the retries during an election too.
+        async ValueTask<long> ForwardAsync()
+        {
+            if (!hasSlot)
+            {
+                await _forwarding.TakeAsync(context);
+                hasSlot = true;
+                if (leaderCalls.IsLeader)
+                {
+                    return await _renewer.RenewAsync(request.ID, context.Cancellation);
+                }
+            }
+
+            LeaseKeepAliveResponse answer = await leaderCalls.CallUnlessLeaderChangesAsync(
+                PeerMethod.LeaseKeepAlive, request, LeaseKeepAliveResponse.Parser.ParseFrom, context.Cancellation);
+            return answer.TTL;
+        }
     }
 
     /// <summary>Handles a renewal that a follower forwarded to this leader.</summary>
@@ -99,12 +127,12 @@ internal sealed class LeaseService(
     {
         RequireLeader();
         LeaseKeepAliveRequest keepAlive = LeaseKeepAliveRequest.Parser.ParseFrom(request.Span);
-        long ttl = await RenewAsync(keepAlive.ID, new CallContext { Cancellation = cancellation });
+        long ttl = await _renewer.RenewAsync(keepAlive.ID, cancellation);
         return new LeaseKeepAliveResponse { ID = keepAlive.ID, TTL = ttl }.ToByteArray();
     }
 
     /// <summary>Number of renewals by this member as the leader.</summary>
-    public Counter Renewals { get; } = new();
+    public Counter Renewals => _renewer.Renewals;
 
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
     {
@@ -173,7 +201,7 @@ internal sealed class LeaseService(
         if (!stateMachine.Leases.IsPrimary)
         {
             // This member lost its leadership during the confirmation, and no longer counts leases down.
-            throw new EtcdException(NotPrimary);
+            throw new EtcdException(LeaseRenewer.NotPrimary);
         }
 
         var response = new LeaseTimeToLiveResponse { ID = request.ID, TTL = -1 };
@@ -227,8 +255,6 @@ internal sealed class LeaseService(
         }
     }
 
-    private static readonly EtcdError NotPrimary = new(StatusCode.Unknown, "not a primary lessor");
-    private static readonly TimeSpan ExpiredPollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LeaderRetryInterval = TimeSpan.FromMilliseconds(50);
     private const int MaxAttempts = 100;
 
@@ -269,43 +295,8 @@ internal sealed class LeaseService(
     /// another member, which may already have a new leader.
     /// </summary>
     private static bool IsLeaderChange(EtcdError error) =>
-        error == EtcdErrors.NotLeader || error == NotPrimary || (error.Code == StatusCode.Unavailable && error != EtcdErrors.Stopped && error != EtcdErrors.Timeout);
-
-    /// <summary>Renews a lease as the leader. Returns the lease's time to live in seconds; 0 if the lease does not exist.</summary>
-    private async ValueTask<long> RenewAsync(long id, CallContext context)
-    {
-        while (true)
-        {
-            // A leader that was blocked by its disk may have been replaced, and the lease may have expired under the next leader.
-            await reads.WaitAsLeaderAsync(context.Cancellation);
-            LeaseRenewal renewal = stateMachine.Leases.Renew(id, clock.NowMs);
-            switch (renewal.Outcome)
-            {
-                case LeaseRenewalOutcome.Renewed:
-                    Renewals.Add();
-                    observer?.OnRenewed(id);
-                    return renewal.TtlSeconds;
-                case LeaseRenewalOutcome.Unknown:
-                    return 0;
-                case LeaseRenewalOutcome.CheckpointMustBeCleared:
-                    await ClearCheckpointAsync(id, context);
-                    break;
-                case LeaseRenewalOutcome.ExpiredNotYetRevoked:
-                    // Wait until the revocation is applied.
-                    await Task.Delay(ExpiredPollInterval, clock.Time, context.Cancellation);
-                    break;
-                default:
-                    throw new EtcdException(NotPrimary);
-            }
-        }
-    }
-
-    private async ValueTask ClearCheckpointAsync(long id, CallContext context)
-    {
-        var checkpointRequest = new LeaseCheckpointRequest();
-        checkpointRequest.Checkpoints.Add(new LeaseCheckpoint { ID = id, RemainingTTL = 0 });
-        await proposer.ProposeAsync<LeaseCheckpointResponse>(new InternalRaftRequest { LeaseCheckpoint = checkpointRequest }, context);
-    }
+        error == EtcdErrors.NotLeader || error == LeaseRenewer.NotPrimary
+        || (error.Code == StatusCode.Unavailable && error != EtcdErrors.Stopped && error != EtcdErrors.Timeout);
 
     private static long CreateId()
     {

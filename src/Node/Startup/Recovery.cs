@@ -5,6 +5,7 @@ using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Lease;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
@@ -67,7 +68,8 @@ internal static class Recovery
         && recovered.WrittenCommit != (ulong)recovered.Entries.Count;
 
     public static EtcdStateMachine RecoverStateMachine(
-        NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock, MemoryBudget memory)
+        NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock, MemoryBudget memory,
+        LeaseTimes? leaseTimes = null)
     {
         long electionMs = options.Raft.ElectionTimeoutMs;
         EtcdStateMachine stateMachine = null!;
@@ -90,6 +92,7 @@ internal static class Recovery
 
                 // As in etcd: one and a half election timeouts, in whole seconds.
                 MinLeaseTtlSeconds = ((3 * electionMs / 2) + 999) / 1000,
+                LeaseTimes = leaseTimes ?? LeaseTimes.Of(electionMs),
             },
             storage.Revisions);
         RecoveredCheckpoint? checkpoint = storage.Recovered.Checkpoint;

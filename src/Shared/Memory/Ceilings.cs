@@ -82,6 +82,9 @@ public static class Ceilings
     /// <summary>12 MiB: what clients keep of the pool beside the most keys.</summary>
     public static Ceiling LeastClients { get; } = new(16);
 
+    /// <summary>3 MiB: the renewals of leases that were read from their streams before earlier ones were answered.</summary>
+    public static Ceiling WaitingRenewals { get; } = new(64, MostBytes: 32 * MiB);
+
     /// <summary>24 MiB: the hash index and the pages of the store that a snapshot brings, which is open beside the current one.</summary>
     public static Ceiling SecondStore { get; } = Ceiling.Fixed(24 * MiB);
 

@@ -5,14 +5,14 @@ namespace WebEtcd.StateMachine.Lease;
 /// their full time again. All leases wait for the same interval, so the order of arrival is also the order of their turns.
 /// Guarded by the lessor's lock.
 /// </summary>
-internal sealed class CheckpointRotation
+internal sealed class CheckpointRotation(long intervalMs)
 {
     private readonly LinkedList<(LeaseEntry Lease, long SinceMs)> _waiting = new();
 
     /// <summary>Puts a lease at the end if it outlives its turn. A lease that waits already keeps its place.</summary>
     public void Add(LeaseEntry lease, long nowMs)
     {
-        if (!lease.IsExpired(nowMs + Lessor.CheckpointIntervalMs))
+        if (lease.ExpiryMs > nowMs + intervalMs)
         {
             lease.RotationNode ??= _waiting.AddLast((lease, nowMs));
         }
@@ -38,7 +38,7 @@ internal sealed class CheckpointRotation
     /// <summary>Returns the leases whose turn has come. Each goes to the end when it is enumerated; the others keep their turn.</summary>
     public IEnumerable<LeaseEntry> Advance(long nowMs)
     {
-        while (_waiting.First is { Value: var (lease, sinceMs) } && nowMs - sinceMs >= Lessor.CheckpointIntervalMs)
+        while (_waiting.First is { Value: var (lease, sinceMs) } && nowMs - sinceMs >= intervalMs)
         {
             Remove(lease);
             Add(lease, nowMs);

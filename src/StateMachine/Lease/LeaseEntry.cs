@@ -15,10 +15,15 @@ internal sealed class LeaseEntry(long id, long ttlSeconds)
     /// <summary>Remaining seconds in the last applied checkpoint; 0 if the lease has no checkpoint, or a renewal has cleared it.</summary>
     public long RemainingTtlSeconds { get; set; }
 
-    public long ExpiryMs { get; set; } = Forever;
+    /// <summary>No acknowledged grant or renewal, by this leader or an earlier one, promises a later time. It only grows during a term.</summary>
+    public long PromisedMs { get; set; } = Forever;
 
-    /// <summary>The earliest time at which the expired lease is returned for revocation, or returned again.</summary>
-    public long NextRevocationMs { get; set; }
+    /// <summary>A delay beyond the promise, which spreads the expiries after an election, or is the grace after a stall.</summary>
+    public long DelayedUntilMs { get; set; } = long.MinValue;
+
+    public long ExpiryMs => Math.Max(PromisedMs, DelayedUntilMs);
+
+    public LeasePhase Phase { get; set; }
 
     /// <summary>True after the lease was revoked or replaced: its entry in the heap is skipped.</summary>
     public bool IsRemoved { get; set; }
@@ -26,28 +31,36 @@ internal sealed class LeaseEntry(long id, long ttlSeconds)
     /// <summary>The lease's place in the <see cref="CheckpointRotation"/>; null if it has none.</summary>
     public LinkedListNode<(LeaseEntry Lease, long SinceMs)>? RotationNode { get; set; }
 
-    /// <summary>
-    /// True from the proposal of a checkpoint until a checkpoint of the lease is applied. The lease is not renewed meanwhile: if the proposed checkpoint were
-    /// committed after the renewal, a new primary would use its shorter remaining time.
-    /// </summary>
-    public bool IsCheckpointProposed { get; set; }
+    /// <summary>The last checkpoint that this leader has appended for the lease is at or before this log index; 0 if there is none.</summary>
+    public ulong CheckpointIndex { get; set; }
 
     public HashSet<ByteString> Keys { get; } = [];
 
     /// <summary>The time that a new primary gives the lease: the remaining time of its checkpoint, or its full time without a checkpoint.</summary>
     public long EffectiveTtlSeconds => RemainingTtlSeconds > 0 ? RemainingTtlSeconds : TtlSeconds;
 
-    public bool IsExpired(long nowMs) => nowMs >= ExpiryMs;
+    /// <summary>Whether the log has a remaining time, applied or not, that a new primary would use.</summary>
+    public bool HasCheckpoint(ulong appliedIndex) => RemainingTtlSeconds > 0 || CheckpointIndex > appliedIndex;
 
-    /// <summary>Whether a checkpoint would tell a new primary anything: the lease lives, and has used a whole second.</summary>
-    public bool IsPartlyUsed(long nowMs) => !IsExpired(nowMs) && IsExpired(nowMs + ((TtlSeconds - 1) * 1000));
-
-    /// <summary>A second that has begun counts in full, so that a checkpoint never shortens the lease.</summary>
-    public LeaseRecord ProposeCheckpoint(long nowMs)
+    /// <summary>Forgets all that an earlier countdown has decided.</summary>
+    public void Restart(long promisedMs)
     {
-        IsCheckpointProposed = true;
-        return new LeaseRecord(Id, TtlSeconds, (ExpiryMs - nowMs + 999) / 1000);
+        PromisedMs = promisedMs;
+        DelayedUntilMs = long.MinValue;
+        Phase = LeasePhase.Running;
+        CheckpointIndex = 0;
     }
+}
+
+internal enum LeasePhase : byte
+{
+    Running,
+
+    /// <summary>A stall has delayed the expiry. Only a renewal lets another stall do that.</summary>
+    InGrace,
+
+    /// <summary>The lease was seen after its expiry. It is not renewed, and waits for its revocation.</summary>
+    Expired,
 }
 
 /// <summary>
@@ -70,12 +83,6 @@ internal sealed class LeaseHeap
     {
         _queue.Clear();
         _removedEntries = 0;
-    }
-
-    public void ReplaceAll(IEnumerable<(LeaseEntry Lease, long AtMs)> entries)
-    {
-        Clear();
-        _queue.EnqueueRange(entries);
     }
 
     /// <summary>Removes and returns the lease with the earliest time, if that time has come.</summary>
@@ -104,7 +111,8 @@ internal sealed class LeaseHeap
         if (_removedEntries > MinRemovedEntries && _removedEntries * 2 > _queue.Count)
         {
             (LeaseEntry Element, long Priority)[] remaining = _queue.UnorderedItems.Where(item => !item.Element.IsRemoved).ToArray();
-            ReplaceAll(remaining);
+            Clear();
+            _queue.EnqueueRange(remaining);
         }
     }
 }

@@ -26,15 +26,15 @@ public enum LeaseRenewalOutcome
     /// <summary>The lease does not exist: respond with TTL 0.</summary>
     Unknown,
 
-    /// <summary>
-    /// The lease has expired and is being revoked: wait until it no longer exists, then respond with TTL 0. If this member is demoted meanwhile, ask the new
-    /// primary.
-    /// </summary>
+    /// <summary>The lease has just expired, and is being revoked: ask again shortly.</summary>
     ExpiredNotYetRevoked,
 
+    /// <summary>The lease has expired, and its revocation is late: respond with TTL 0, so that the later renewals of the stream get their responses.</summary>
+    RevocationIsLate,
+
     /// <summary>
-    /// Not renewed, because a checkpoint with a shorter remaining time was applied or proposed, and a new primary would use that time. Propose a
-    /// <see cref="Lessor.Checkpoint"/> with 0 first, then renew again.
+    /// The renewal counts here, but must not be acknowledged: the log has a checkpoint with a shorter remaining time, which a new primary would use.
+    /// Propose a <see cref="Lessor.Checkpoint"/> with 0 first, then renew again.
     /// </summary>
     CheckpointMustBeCleared,
 

@@ -25,24 +25,22 @@ public sealed class Lessor
     /// <summary>Time after which an expired lease that still exists is returned for revocation again.</summary>
     public const long RevokeRetryMs = 3000;
 
-    /// <summary>Interval between the checkpoints of a lease. A lease that expires within this time gets no further checkpoint.</summary>
-    public const long CheckpointIntervalMs = 5 * 60 * 1000;
-
     private readonly Lock _gate = new();
     private Dictionary<long, LeaseEntry> _leases = [];
     private LeasedKeys _keys = new();
-    private readonly LeaseHeap _expiries = new();
-    private readonly CheckpointRotation _checkpoints = new();
+    private readonly LeaseCountdown _countdown;
     private readonly long _minTtlSeconds;
     private bool _isPrimary;
     private bool _isExpiryHeld;
 
     /// <param name="minTtlSeconds">Minimum time to live, at least 1. A shorter time is raised to the minimum.</param>
-    public Lessor(long minTtlSeconds)
+    /// <param name="times">Null for those of the default election timeout.</param>
+    public Lessor(long minTtlSeconds, LeaseTimes? times = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(minTtlSeconds, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minTtlSeconds, MaxTtlSeconds);
         _minTtlSeconds = minTtlSeconds;
+        _countdown = new LeaseCountdown(times ?? LeaseTimes.Of(electionTimeoutMs: 1000));
     }
 
     public int Count
@@ -161,7 +159,7 @@ public sealed class Lessor
             grantedTtlSeconds = lease.TtlSeconds;
             if (IsCounting)
             {
-                StartCountdown(lease, nowMs);
+                _countdown.Start(lease, nowMs);
             }
 
             return null;
@@ -183,10 +181,9 @@ public sealed class Lessor
             sortedKeys = _keys.DetachAll(lease);
             if (IsCounting)
             {
-                _expiries.NoteRemoved();
+                _countdown.Remove(lease);
             }
 
-            _checkpoints.Remove(lease);
             return true;
         }
     }
@@ -199,13 +196,13 @@ public sealed class Lessor
             if (_leases.TryGetValue(id, out LeaseEntry? lease))
             {
                 lease.RemainingTtlSeconds = Math.Clamp(remainingTtlSeconds, 0, lease.TtlSeconds);
-                lease.IsCheckpointProposed = false;
             }
         }
     }
 
     /// <summary>Gives a lease its full time again, on the primary only. <see cref="LeaseRenewalOutcome"/> describes the next step of the caller.</summary>
-    public LeaseRenewal Renew(long id, long nowMs)
+    /// <param name="appliedIndex">Read it before the call. Too low an index only asks for a clearing that is not needed.</param>
+    public LeaseRenewal Renew(long id, long nowMs, ulong appliedIndex = 0)
     {
         lock (_gate)
         {
@@ -219,19 +216,29 @@ public sealed class Lessor
                 return new LeaseRenewal(LeaseRenewalOutcome.Unknown, 0);
             }
 
-            if (lease.IsExpired(nowMs))
+            if (IsCounting)
             {
-                return new LeaseRenewal(LeaseRenewalOutcome.ExpiredNotYetRevoked, 0);
+                if (_countdown.Observe(lease, nowMs) == 0)
+                {
+                    bool isLate = _countdown.IsRevocationLate(lease, nowMs);
+                    return new LeaseRenewal(isLate ? LeaseRenewalOutcome.RevocationIsLate : LeaseRenewalOutcome.ExpiredNotYetRevoked, 0);
+                }
+
+                _countdown.Renew(lease, nowMs);
             }
 
-            if (lease.RemainingTtlSeconds > 0 || lease.IsCheckpointProposed)
-            {
-                return new LeaseRenewal(LeaseRenewalOutcome.CheckpointMustBeCleared, 0);
-            }
+            return lease.HasCheckpoint(appliedIndex)
+                ? new LeaseRenewal(LeaseRenewalOutcome.CheckpointMustBeCleared, 0)
+                : new LeaseRenewal(LeaseRenewalOutcome.Renewed, lease.TtlSeconds);
+        }
+    }
 
-            lease.ExpiryMs = Math.Max(lease.ExpiryMs, nowMs + (lease.TtlSeconds * 1000));
-            _checkpoints.Add(lease, nowMs);
-            return new LeaseRenewal(LeaseRenewalOutcome.Renewed, lease.TtlSeconds);
+    /// <summary>Whether the log has a checkpoint that a renewal of this lease must clear.</summary>
+    public bool HasCheckpoint(long id, ulong appliedIndex)
+    {
+        lock (_gate)
+        {
+            return _leases.TryGetValue(id, out LeaseEntry? lease) && lease.HasCheckpoint(appliedIndex);
         }
     }
 
@@ -242,7 +249,8 @@ public sealed class Lessor
         {
             if (IsCounting && _leases.TryGetValue(id, out LeaseEntry? lease))
             {
-                lease.ExpiryMs = Math.Max(lease.ExpiryMs, expiryMs);
+                lease.PromisedMs = Math.Max(lease.PromisedMs, expiryMs);
+                lease.Phase = LeasePhase.Running;
             }
         }
     }
@@ -257,11 +265,9 @@ public sealed class Lessor
                 return null;
             }
 
-            long remainingSeconds = lease.ExpiryMs == LeaseEntry.Forever
-                ? lease.EffectiveTtlSeconds
-                : Math.Max(0, lease.ExpiryMs - nowMs) / 1000;
+            long remainingMs = IsCounting ? _countdown.Observe(lease, nowMs) : lease.EffectiveTtlSeconds * 1000;
             IReadOnlyList<ByteString> keys = withKeys ? LeasedKeys.SortedKeysOf(lease) : [];
-            return new LeaseInfo(id, lease.TtlSeconds, remainingSeconds, lease.IsExpired(nowMs), lease.Keys.Count, keys);
+            return new LeaseInfo(id, lease.TtlSeconds, remainingMs / 1000, IsExpired: remainingMs == 0, lease.Keys.Count, keys);
         }
     }
 
@@ -341,23 +347,9 @@ public sealed class Lessor
         lock (_gate)
         {
             _isPrimary = true;
-            if (_isExpiryHeld)
+            if (IsCounting)
             {
-                return;
-            }
-
-            foreach (LeaseEntry lease in _leases.Values)
-            {
-                lease.ExpiryMs = nowMs + (lease.EffectiveTtlSeconds * 1000) + extendMs;
-                lease.NextRevocationMs = 0;
-            }
-
-            ExpirySpread.Apply(_leases.Values, RevokeRatePerSecond * 3 / 4);
-            _expiries.ReplaceAll(_leases.Values.Select(static lease => (lease, lease.ExpiryMs)));
-            _checkpoints.Clear();
-            foreach (LeaseEntry lease in _leases.Values)
-            {
-                _checkpoints.Add(lease, nowMs);
+                _countdown.RestartAll(_leases.Values, extendMs, nowMs);
             }
         }
     }
@@ -368,7 +360,7 @@ public sealed class Lessor
         lock (_gate)
         {
             _isPrimary = false;
-            StopCountdowns();
+            _countdown.StopAll(_leases.Values);
         }
     }
 
@@ -380,7 +372,7 @@ public sealed class Lessor
         lock (_gate)
         {
             _isExpiryHeld = true;
-            StopCountdowns();
+            _countdown.StopAll(_leases.Values);
         }
     }
 
@@ -398,7 +390,6 @@ public sealed class Lessor
             foreach (LeaseEntry lease in _leases.Values)
             {
                 lease.RemainingTtlSeconds = 0;
-                lease.IsCheckpointProposed = false;
             }
 
             if (_isPrimary)
@@ -425,21 +416,46 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            int taken = 0;
-            while (IsCounting && taken < limit && _expiries.TryTakeDue(nowMs, out LeaseEntry lease))
-            {
-                long dueMs = Math.Max(lease.ExpiryMs, lease.NextRevocationMs);
-                if (dueMs <= nowMs)
-                {
-                    ids.Add(lease.Id);
-                    taken++;
-                    dueMs = lease.NextRevocationMs = nowMs + RevokeRetryMs;
-                }
+            return IsCounting ? _countdown.TakeExpired(nowMs, limit, ids) : 0;
+        }
+    }
 
-                _expiries.Add(lease, dueMs);
+    /// <summary>
+    /// Records that the revoker is about to look for expired leases, or has nothing to look for, and when it will return. If it returns much
+    /// later, the cluster has stalled and could not serve renewals either.
+    /// </summary>
+    public void BeginRound(long nowMs, long intervalMs)
+    {
+        lock (_gate)
+        {
+            _countdown.BeginRound(_leases.Values, nowMs, intervalMs);
+        }
+    }
+
+    /// <summary>Whether this primary has found the lease that now has this id to be expired. Ask when its revocation is appended.</summary>
+    public bool AdmitExpiry(long id)
+    {
+        lock (_gate)
+        {
+            return _leases.GetValueOrDefault(id) is { Phase: LeasePhase.Expired };
+        }
+    }
+
+    /// <summary>
+    /// Whether a checkpoint still covers all renewals that this primary has counted. Ask when it is appended. If it does, later renewals must clear it.
+    /// </summary>
+    /// <param name="maxIndex">The entry gets this log index or a lower one.</param>
+    public bool AdmitCheckpoint(long id, long remainingTtlSeconds, ulong maxIndex, long nowMs)
+    {
+        lock (_gate)
+        {
+            if (!_leases.TryGetValue(id, out LeaseEntry? lease) || nowMs + (remainingTtlSeconds * 1000) < lease.PromisedMs)
+            {
+                return false;
             }
 
-            return taken;
+            lease.CheckpointIndex = maxIndex;
+            return true;
         }
     }
 
@@ -451,9 +467,9 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            LeaseEntry[] leases = IsCounting ? [.. _checkpoints.Advance(nowMs).Where(lease => lease.IsPartlyUsed(nowMs)).Take(limit)] : [];
-            due.AddRange(leases.Select(lease => lease.ProposeCheckpoint(nowMs)));
-            return leases.Length;
+            LeaseRecord[] records = IsCounting ? [.. _countdown.TakeDueCheckpoints(nowMs).Take(limit)] : [];
+            due.AddRange(records);
+            return records.Length;
         }
     }
 
@@ -491,15 +507,14 @@ public sealed class Lessor
                 previousLease.IsRemoved = true;
             }
 
-            _expiries.Clear();
-            _checkpoints.Clear();
+            _countdown.Clear();
             _leases = restored.Leases;
             _keys = restored.Keys;
             if (IsCounting)
             {
                 foreach (LeaseEntry lease in _leases.Values)
                 {
-                    StartCountdown(lease, nowMs);
+                    _countdown.Start(lease, nowMs);
                 }
             }
         }
@@ -507,57 +522,4 @@ public sealed class Lessor
 
     /// <summary>Makes all other threads wait until the scope ends. It may be entered under the store's lock, but not the other way round.</summary>
     internal Lock.Scope EnterExclusive() => _gate.EnterScope();
-
-    private void StopCountdowns()
-    {
-        _expiries.Clear();
-        _checkpoints.Clear();
-        foreach (LeaseEntry lease in _leases.Values)
-        {
-            lease.ExpiryMs = LeaseEntry.Forever;
-        }
-    }
-
-    private void StartCountdown(LeaseEntry lease, long nowMs)
-    {
-        lease.ExpiryMs = nowMs + (lease.EffectiveTtlSeconds * 1000);
-        _expiries.Add(lease, lease.ExpiryMs);
-        _checkpoints.Add(lease, nowMs);
-    }
-}
-
-/// <summary>
-/// Spreads expiries over time. After a change of leader, leases that were granted over hours would all expire at the same moment, and each revocation costs a
-/// log entry. An expiry is only moved later, never earlier.
-/// </summary>
-internal static class ExpirySpread
-{
-    private const long WindowMs = 1000;
-
-    /// <summary>Moves expiries so that at most <paramref name="maxPerSecond"/> fall into any window of one second.</summary>
-    public static void Apply(IEnumerable<LeaseEntry> leases, int maxPerSecond)
-    {
-        LeaseEntry[] sorted = [.. leases];
-        if (sorted.Length <= maxPerSecond)
-        {
-            return;
-        }
-
-        Array.Sort(sorted, LeaseOrder.ByExpiry);
-        for (int i = maxPerSecond; i < sorted.Length; i++)
-        {
-            long earliestMs = sorted[i - maxPerSecond].ExpiryMs + WindowMs;
-            sorted[i].ExpiryMs = Math.Max(sorted[i].ExpiryMs, earliestMs);
-        }
-    }
-}
-
-/// <summary>Orders leases in the same way on every run.</summary>
-internal static class LeaseOrder
-{
-    public static Comparison<LeaseEntry> ByExpiry { get; } = static (left, right) =>
-    {
-        int byExpiry = left.ExpiryMs.CompareTo(right.ExpiryMs);
-        return byExpiry != 0 ? byExpiry : left.Id.CompareTo(right.Id);
-    };
 }

@@ -86,7 +86,7 @@ public sealed class AuditTrailTests
         await using AuditedNode audited = await StartAsync();
         long lease = (await audited.Node.Leases.GrantAsync(new LeaseGrantRequest { TTL = 1000 }, Caller)).ID;
         await audited.Node.Keys.PutAsync(new PutRequest { Key = Bytes("leased"), Lease = lease }, Caller);
-        await audited.Node.Get<Node.Services.Proposer>().ProposeAsLeaderAsync<LeaseRevokeResponse>(new InternalRaftRequest { LeaseRevoke = new LeaseRevokeRequest { ID = lease } }, CancellationToken.None);
+        await audited.Node.ExpireLeasesAsync();
         JsonElement line = (await audited.LinesAsync())[^1];
         Assert.Equal(("lease-expiry", "LeaseRevoke", "leased"), (Text(line, "way"), Text(line, "method"), line.GetProperty("deleted")[0].GetString()));
     }

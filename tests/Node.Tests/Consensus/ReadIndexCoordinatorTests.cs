@@ -221,7 +221,7 @@ public sealed class ReadIndexCoordinatorTests
     public async Task A_late_response_is_no_recent_confirmation_for_renewals()
     {
         ReadIndexCoordinator reads = NewLeader();
-        Task first = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        Task first = reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask();
         ReadOnlyMemory<byte> old = Asked();
         _time.Advance(TimeSpan.FromSeconds(1));
         reads.Retry();
@@ -230,7 +230,7 @@ public sealed class ReadIndexCoordinatorTests
         reads.OnReadStates([new ReadState(0, old)]);
 
         await first.Soon();
-        _ = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        _ = reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask();
         Assert.Single(_inbox.Take().Reads);
     }
 
@@ -252,11 +252,11 @@ public sealed class ReadIndexCoordinatorTests
         await ConfirmAsync(reads);
 
         _time.Advance(TimeSpan.FromMilliseconds(500));
-        Assert.True(reads.WaitAsLeaderAsync(CancellationToken.None).AsTask().IsCompletedSuccessfully);
+        Assert.True(reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask().IsCompletedSuccessfully);
         Assert.Empty(_inbox.Take().Reads);
 
         _time.Advance(TimeSpan.FromMilliseconds(1));
-        Task late = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        Task late = reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask();
         Assert.False(late.IsCompleted);
         reads.OnReadStates([new ReadState(0, Asked())]);
         await late;
@@ -269,11 +269,11 @@ public sealed class ReadIndexCoordinatorTests
         await ConfirmAsync(reads);
 
         _state.Role = RaftRole.Follower;
-        Assert.False(reads.WaitAsLeaderAsync(CancellationToken.None).AsTask().IsCompleted);
+        Assert.False(reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask().IsCompleted);
 
         _state.Term++;
         _state.Role = RaftRole.Leader;
-        Assert.False(reads.WaitAsLeaderAsync(CancellationToken.None).AsTask().IsCompleted);
+        Assert.False(reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask().IsCompleted);
     }
 
     [Fact]
@@ -287,7 +287,7 @@ public sealed class ReadIndexCoordinatorTests
         reads.OnReadStates([new ReadState(0, asked)]);
         await read;
 
-        Assert.False(reads.WaitAsLeaderAsync(CancellationToken.None).AsTask().IsCompleted);
+        Assert.False(reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask().IsCompleted);
     }
 
     [Fact]
@@ -297,7 +297,7 @@ public sealed class ReadIndexCoordinatorTests
         await ConfirmAsync(reads);
         _state.CommitIndex = 8;
 
-        Task renewal = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        Task renewal = reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask();
         Assert.False(renewal.IsCompleted);
 
         _state.AppliedIndex = 8;
@@ -307,7 +307,7 @@ public sealed class ReadIndexCoordinatorTests
 
     private async Task ConfirmAsync(ReadIndexCoordinator reads)
     {
-        Task first = reads.WaitAsLeaderAsync(CancellationToken.None).AsTask();
+        Task first = reads.WaitAsLeaderAsync(acceptsRecentProof: true, CancellationToken.None).AsTask();
         Assert.False(first.IsCompleted);
         reads.OnReadStates([new ReadState(0, Asked())]);
         await first;

@@ -152,6 +152,18 @@ public sealed class StreamTests
     }
 
     [Fact]
+    public async Task A_keep_alive_begins_before_the_previous_one_is_answered()
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync();
+        using var client = new GrpcTestClient(server.Address);
+        using GrpcTestStream stream = await client.OpenAsync(KeepAlive);
+        await stream.SendAsync(new LeaseKeepAliveRequest { ID = FakeLeaseService.SlowLease });
+        await stream.SendAsync(new LeaseKeepAliveRequest { ID = 7 });
+        Assert.Equal(FakeLeaseService.SlowLease, (await stream.ReceiveAsync(LeaseKeepAliveResponse.Parser))!.ID);
+        Assert.Equal(7, (await stream.ReceiveAsync(LeaseKeepAliveResponse.Parser))!.ID);
+    }
+
+    [Fact]
     public async Task A_keep_alive_that_fails_ends_the_stream_with_the_error()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();

@@ -2,7 +2,10 @@ using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Leases;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
@@ -53,6 +56,15 @@ internal sealed class AuthNode : IAsyncDisposable
     }
 
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+
+    /// <summary>Runs a round of the revoker as if a year had passed.</summary>
+    public async Task ExpireLeasesAsync()
+    {
+        ManualTime later = new();
+        using ExpiredLeaseRevoker revoker = ActivatorUtilities.CreateInstance<ExpiredLeaseRevoker>(_services, new MonotonicClock(later));
+        later.Advance(TimeSpan.FromDays(365));
+        await revoker.RevokeExpiredAsync(CancellationToken.None);
+    }
 
     /// <summary>Adds root with the password "rpw" and enables authentication.</summary>
     public async Task EnableAsync()

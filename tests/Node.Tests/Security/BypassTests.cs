@@ -3,6 +3,7 @@ using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine.Lease;
 using Kind = WebEtcd.Shared.Protos.Permission.Types.Type;
 
 namespace WebEtcd.Node.Tests.Security;
@@ -199,9 +200,28 @@ public sealed class BypassTests
         CallContext root = await node.LoginAsync("root", "rpw");
         await node.Leases.GrantAsync(new LeaseGrantRequest { ID = 9, TTL = 1000 }, root);
         await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("leased"), Lease = 9 }, root);
-        await node.Get<Proposer>().ProposeAsLeaderAsync<LeaseRevokeResponse>(
-            new InternalRaftRequest { LeaseRevoke = new LeaseRevokeRequest { ID = 9 } }, CancellationToken.None, isPriority: true);
+        await node.ExpireLeasesAsync();
         Assert.Empty((await node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("leased") }, root)).Kvs);
+    }
+
+    [Fact]
+    public async Task A_denied_renewal_does_not_count()
+    {
+        await using AuthNode node = await StartAsync();
+        CallContext root = await node.LoginAsync("root", "rpw");
+        CallContext alice = await node.LoginAsync("alice", "apw");
+        await node.Leases.GrantAsync(new LeaseGrantRequest { ID = 9, TTL = 1000 }, root);
+        await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("leased"), Lease = 9 }, root);
+
+        // A new leader gives the lease the remaining time of its checkpoint.
+        Lessor leases = node.Runtime.State.Machine.Leases;
+        leases.Checkpoint(9, 500);
+        leases.Promote(0, node.Runtime.Clock.NowMs);
+        await DeniedAsync(() => node.Leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = 9 }, alice).AsTask());
+        Assert.InRange((await node.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 9 }, root)).TTL, 1, 500);
+
+        await node.Leases.KeepAliveAsync(new LeaseKeepAliveRequest { ID = 9 }, root);
+        Assert.InRange((await node.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 9 }, root)).TTL, 501, 1000);
     }
 
     private static async Task<AuthNode> StartAsync()

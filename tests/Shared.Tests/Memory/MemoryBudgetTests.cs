@@ -52,7 +52,7 @@ public sealed class MemoryBudgetTests
     public void Each_row_is_in_a_sum_or_lives_within_another_row()
     {
         Ceiling[] within =
-            [Ceilings.Step, Ceilings.LeastClients, Ceilings.SecondStore, Ceilings.RecordAddresses, Ceilings.SmallHistory];
+            [Ceilings.Step, Ceilings.LeastClients, Ceilings.WaitingRenewals, Ceilings.SecondStore, Ceilings.RecordAddresses, Ceilings.SmallHistory];
         Ceiling[] known = [.. Ceilings.Lasting, .. Ceilings.LargeWork, .. within];
         IEnumerable<PropertyInfo> rows = typeof(Ceilings).GetProperties().Where(property => property.PropertyType == typeof(Ceiling));
         Assert.Empty(rows.Where(row => !known.Any(other => ReferenceEquals(other, row.GetValue(null)))).Select(row => row.Name));

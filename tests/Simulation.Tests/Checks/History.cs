@@ -63,7 +63,8 @@ internal sealed class History(Scheduler scheduler)
 }
 
 /// <summary>An answered grant or renewal. The time to live counts from <paramref name="AtUs"/>, the time of the request, at the earliest.</summary>
-internal readonly record struct Renewal(long LeaseId, ulong Member, long AtUs, long TtlSeconds);
+/// <param name="Grant">The entry that made the lease, if its ID is granted more than once.</param>
+internal readonly record struct Renewal(long LeaseId, ulong Member, long AtUs, long TtlSeconds, byte[]? Grant = null);
 
 /// <summary>A leader found at <paramref name="JudgedUs"/> that a lease had expired, and proposed <paramref name="Payload"/> to revoke it.</summary>
 internal readonly record struct Expiry(long LeaseId, ulong Member, long JudgedUs, byte[] Payload);

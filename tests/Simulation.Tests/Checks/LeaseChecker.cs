@@ -8,7 +8,7 @@ internal static class LeaseChecker
     /// <summary>By how many percent a member's clock may run faster than simulated time.</summary>
     public const int MaxDriftPercent = 10;
 
-    public static string? Check(History history, IReadOnlyList<CommittedRequest> requests)
+    public static string? Check(History history, IReadOnlyList<CommittedRequest> requests, int driftPercent = MaxDriftPercent)
     {
         ILookup<long, Renewal> renewals = history.Renewals.ToLookup(renewal => renewal.LeaseId);
         Dictionary<ReadOnlyMemory<byte>, Expiry> expiries = new(new PayloadComparer());
@@ -17,23 +17,25 @@ internal static class LeaseChecker
             expiries[expiry.Payload] = expiry;
         }
 
-        HashSet<long> granted = [];
+        Dictionary<long, ReadOnlyMemory<byte>> grants = [];
         foreach (CommittedRequest request in requests)
         {
             if (request.Request.LeaseGrant is { } grant)
             {
-                granted.Add(grant.ID);
+                grants.TryAdd(grant.ID, request.Payload);
             }
 
-            // Only the first revocation takes effect, because each lease is granted once.
-            if (request.Request.LeaseRevoke is not { } revoke || !granted.Remove(revoke.ID) || !expiries.TryGetValue(request.Payload, out Expiry expiry))
+            // Only the first revocation after a grant takes effect.
+            if (request.Request.LeaseRevoke is not { } revoke
+                || !grants.Remove(revoke.ID, out ReadOnlyMemory<byte> endedGrant)
+                || !expiries.TryGetValue(request.Payload, out Expiry expiry))
             {
                 continue;
             }
 
-            foreach (Renewal renewal in renewals[revoke.ID])
+            foreach (Renewal renewal in renewals[revoke.ID].Where(renewal => renewal.Grant is null || endedGrant.Span.SequenceEqual(renewal.Grant)))
             {
-                long leastUs = renewal.TtlSeconds * 1_000_000 * 100 / (100 + MaxDriftPercent);
+                long leastUs = renewal.TtlSeconds * 1_000_000 * 100 / (100 + driftPercent);
                 if (expiry.JudgedUs < renewal.AtUs + leastUs)
                 {
                     return $"member {expiry.Member} judged at {expiry.JudgedUs / 1e6:F3} that lease {revoke.ID} is over, which member {renewal.Member} had renewed at {renewal.AtUs / 1e6:F3} for {renewal.TtlSeconds} s";

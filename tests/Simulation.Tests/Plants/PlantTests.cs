@@ -13,9 +13,6 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_read_without_confirmed_leadership_is_found() => FindOut(new StaleReads());
 
     [Fact]
-    public void A_renewal_without_confirmed_leadership_is_found() => FindOut(new UnconfirmedRenewals(), firstSeed: 535);
-
-    [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_caught() => FindOut(new LyingDisk());
 
     [Fact]

@@ -28,6 +28,13 @@ internal class Tampering
 
     public ReadRules ReadRules { get; init; } = new();
 
+    public virtual LeaseTimes LeaseTimesOf(long electionTimeoutMs) => LeaseTimes.Of(electionTimeoutMs);
+
+    /// <summary>Called before the raft loop gets these proposals.</summary>
+    public virtual void BeforeStep(MemberLife life, List<Proposal> proposals)
+    {
+    }
+
     /// <summary>Returns the disk that a member uses.</summary>
     public virtual IDisk DiskOf(SimulatedDisk disk, Action onSync) => new TimedDisk(disk, onSync);
 

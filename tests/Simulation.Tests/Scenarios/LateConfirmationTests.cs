@@ -8,7 +8,7 @@ using WebEtcd.Simulation.Tests.World;
 namespace WebEtcd.Simulation.Tests.Scenarios;
 
 /// <summary>
-/// The leader begins a round for a renewal, and pauses while the responses are on their way. It resumes behind a cut when another member
+/// The leader begins a round to look for expired leases, and pauses while the responses are on their way. It resumes behind a cut when another member
 /// has led for seconds, and begins a second round. Only then do the responses to the first one arrive.
 /// </summary>
 public sealed class LateConfirmationTests
@@ -33,8 +33,7 @@ public sealed class LateConfirmationTests
         Assert.Equal(Outcome.Answered, grant.Outcome);
 
         responses.IsHolding = true;
-        Renew(world, old);
-        Assert.NotEmpty(responses.Held);
+        world.RunUntil(() => responses.Held.Count == 2);
         responses.IsHolding = false;
         foreach (ulong other in world.Members.Keys.Where(id => id != old.Member.Id))
         {

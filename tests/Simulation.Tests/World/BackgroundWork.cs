@@ -7,7 +7,6 @@ namespace WebEtcd.Simulation.Tests.World;
 /// </summary>
 internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
 {
-    private static readonly TimeSpan s_leaseInterval = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_observationInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_sweepInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_rareSweepInterval = TimeSpan.FromSeconds(5);
@@ -23,6 +22,7 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
         _scheduler.Every(WorldSettings.Second, Connect);
         _scheduler.Every(WorldSettings.Second, () => Announce($"n{life.Member.Id}"));
         life.Threads.Run(ExpireLeasesAsync);
+        life.Threads.Run(CheckpointLeasesAsync);
         life.Threads.Run(() => SweepProposalsAsync(s_sweepInterval));
         if (world.Settings.ComparesDisks)
         {
@@ -52,14 +52,9 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
         }
     }
 
-    private async void ExpireLeasesAsync()
-    {
-        while (true)
-        {
-            await Task.Delay(s_leaseInterval, life.Member.Time);
-            await life.Services.Expirer.RevokeExpiredAsync(CancellationToken.None);
-        }
-    }
+    private async void ExpireLeasesAsync() => await life.Services.Expirer.RunAsync(CancellationToken.None);
+
+    private async void CheckpointLeasesAsync() => await life.Services.Checkpointer.RunAsync(CancellationToken.None);
 
     private async void SweepProposalsAsync(TimeSpan interval)
     {

@@ -12,6 +12,8 @@ internal sealed class CallCourier(SimulatedWorld world)
 
     public int Answered { get; private set; }
 
+    public int OpenCalls => _open.Count;
+
     /// <param name="to">The host that is called.</param>
     public Task<ReadOnlyMemory<byte>> CallAsync(
         IProcess from, ulong to, PeerHello hello, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation)

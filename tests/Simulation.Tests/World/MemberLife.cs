@@ -148,6 +148,7 @@ internal sealed class MemberLife : IProcess
             DivergenceRules = world.DivergenceRules,
             LogRules = world.Tampering.LogRules,
             ReadRules = world.Tampering.ReadRules,
+            LeaseTimes = world.Tampering.LeaseTimesOf(options.Raft.ElectionTimeoutMs),
         };
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)
@@ -301,6 +302,7 @@ internal sealed class MemberLife : IProcess
         _isStepping = true;
         DriverInbox.Work work = Runtime.Consensus.Inbox.Take();
         Record(work.Proposals);
+        _world.Tampering.BeforeStep(this, work.Proposals);
         try
         {
             Runtime.Consensus.Loop.Step(work);

@@ -168,6 +168,24 @@ internal sealed class WorldSettings
         NoticesLostLinks = noticesLostLinks,
     };
 
+    /// <summary>A world without random faults, whose runs cause one long fault after the other.</summary>
+    public static WorldSettings ForLeases(int founders, int electionMs) => new(new Random(1))
+    {
+        TestClass = nameof(Leases.LeaseGuaranteeTests),
+        Founders = founders,
+        HeartbeatMs = electionMs / 5,
+        ElectionMs = electionMs,
+        LossPerMille = 0,
+        DuplicatePerMille = 0,
+        IsOrdered = true,
+        MaxDelayUs = 2 * Millisecond,
+        SlowPerMille = 0,
+        SyncUs = 0,
+        CatchUpEntries = 100,
+        CheckpointLogBytes = 16 << 10,
+        ComparesDisks = false,
+    };
+
     /// <summary>A world whose members join by themselves. Its runs last minutes, so heartbeats are slow, which makes them cheap.</summary>
     public static WorldSettings DrawForJoining(int seed) => new(new Random(unchecked((seed * 7919) + 2)))
     {

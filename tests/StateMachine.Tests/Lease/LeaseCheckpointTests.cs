@@ -5,7 +5,7 @@ namespace WebEtcd.StateMachine.Tests.Lease;
 /// <summary>Which remaining times the leader records, and when.</summary>
 public sealed class LeaseCheckpointTests
 {
-    private const long Interval = Lessor.CheckpointIntervalMs;
+    private const long Interval = 5 * 60 * 1000;
 
     private readonly Lessor _lessor = new(minTtlSeconds: 1);
 

@@ -152,11 +152,95 @@ public sealed class LeaseExpiryTests
     {
         _lessor.Promote(0, 0);
         Grant(1, 1000, 0);
-        Assert.Equal(1, _lessor.TakeDueCheckpoints(400_000, 1, []));
-        Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 400_000).Outcome);
-        _lessor.Checkpoint(1, 600);
+        Assert.True(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_000));
+        Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 400_000, appliedIndex: 6).Outcome);
+
+        // An earlier clearing does not settle it.
         _lessor.Checkpoint(1, 0);
-        Assert.Equal(new LeaseRenewal(LeaseRenewalOutcome.Renewed, 1000), _lessor.Renew(1, 400_000));
+        Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 400_000, appliedIndex: 7).Outcome);
+        _lessor.Checkpoint(1, 600);
+        Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 400_000, appliedIndex: 8).Outcome);
+        _lessor.Checkpoint(1, 0);
+        Assert.Equal(new LeaseRenewal(LeaseRenewalOutcome.Renewed, 1000), _lessor.Renew(1, 400_000, appliedIndex: 9));
+    }
+
+    [Fact]
+    public void A_checkpoint_that_raft_has_dropped_blocks_no_renewal_beyond_its_index()
+    {
+        _lessor.Promote(0, 0);
+        Grant(1, 1000, 0);
+        Assert.True(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_000));
+        Assert.Equal(LeaseRenewalOutcome.Renewed, _lessor.Renew(1, 400_000, appliedIndex: 8).Outcome);
+    }
+
+    [Fact]
+    public void A_checkpoint_is_not_appended_after_a_renewal_a_revocation_or_a_new_grant()
+    {
+        _lessor.Promote(0, 0);
+        Grant(1, 1000, 0);
+        Grant(2, 1000, 0);
+        _lessor.Renew(1, 400_000);
+        Assert.False(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_000));
+        Assert.Equal(LeaseRenewalOutcome.Renewed, _lessor.Renew(1, 400_000).Outcome);
+        _lessor.Revoke(2, out _);
+        Assert.False(_lessor.AdmitCheckpoint(2, 600, maxIndex: 8, 400_000));
+        Grant(2, 1000, 400_000);
+        Assert.False(_lessor.AdmitCheckpoint(2, 600, maxIndex: 8, 400_000));
+    }
+
+    [Fact]
+    public void An_expiry_is_not_appended_for_a_new_lease_or_in_a_new_term()
+    {
+        _lessor.Promote(0, 0);
+        Grant(1, 10, 0);
+        Grant(2, 10, 0);
+        Assert.False(_lessor.AdmitExpiry(1));
+        Assert.Equal(2, Take(10_000).Count);
+        Assert.True(_lessor.AdmitExpiry(1));
+
+        _lessor.Revoke(1, out _);
+        Grant(1, 10, 10_000);
+        Assert.False(_lessor.AdmitExpiry(1));
+        _lessor.Demote();
+        _lessor.Promote(0, 10_000);
+        Assert.False(_lessor.AdmitExpiry(2));
+    }
+
+    [Fact]
+    public void A_renewal_that_must_clear_a_checkpoint_counts_at_once()
+    {
+        _lessor.Promote(0, 0);
+        Grant(1, 10, 0);
+        _lessor.Checkpoint(1, 4);
+        Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 9000).Outcome);
+        Assert.Empty(Take(18_999));
+        Assert.Equal([1], Take(19_000));
+    }
+
+    [Theory]
+    [InlineData(500, 11_000)]
+    [InlineData(5000, 15_000)]
+    [InlineData(15_000, 25_000)]
+    public void A_renewal_ends_the_delay_of_an_election_but_keeps_its_extra_timeout(long renewedMs, long expectedMs)
+    {
+        const int Last = 30_000;
+        for (int id = 1; id <= Last; id++)
+        {
+            Grant(id, 10, 0);
+        }
+
+        _lessor.Promote(1000, 0);
+        long nowMs = 0;
+        for (; !Take(nowMs, int.MaxValue).Contains(Last); nowMs += 500)
+        {
+            _ids.ForEach(id => _lessor.Revoke(id, out _));
+            if (nowMs == renewedMs)
+            {
+                Assert.Equal(LeaseRenewalOutcome.Renewed, _lessor.Renew(Last, nowMs).Outcome);
+            }
+        }
+
+        Assert.Equal(expectedMs, nowMs);
     }
 
     [Fact]

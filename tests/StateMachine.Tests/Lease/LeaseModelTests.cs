@@ -4,11 +4,11 @@ using WebEtcd.StateMachine.Lease;
 
 namespace WebEtcd.StateMachine.Tests.Lease;
 
-/// <summary>Compares the lessor with a simple table that checks every lease every time.</summary>
+/// <summary>Holds the lessor against the guarantees of the manual, which give each lease an earliest and a latest end.</summary>
 public sealed class LeaseModelTests(ITestOutputHelper output)
 {
     [Fact]
-    public void The_lessor_agrees_with_a_simple_model_in_random_runs()
+    public void Each_lease_ends_between_its_promise_and_its_deadline_in_random_runs()
     {
         for (int seed = 1; seed <= 200; seed++)
         {
@@ -84,19 +84,29 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
 
     private sealed class Model(int seed)
     {
+        private const long ElectionMs = 1000;
+        private const long RoundMs = 500;
+        private const long GraceMs = 3000;
+
+        /// <summary>Short leases with lower IDs, behind which an election delays the others by up to this many seconds.</summary>
+        private readonly int _crowdSeconds = seed % 10 == 0 ? 6 : 0;
+
         private readonly Random _random = new(seed);
-        private readonly Lessor _lessor = new(3);
-        private readonly Dictionary<long, Simple> _leases = [];
+        private readonly Lessor _lessor = new(3, LeaseTimes.Of(ElectionMs));
+        private readonly Dictionary<long, Bounds> _leases = [];
         private readonly Dictionary<ByteString, long> _keys = [];
         private bool _isPrimary;
+        private long _electedMs;
         private long _nowMs = 1_000_000;
+        private string _where = "";
 
         public void Run()
         {
             for (int step = 0; step < 500; step++)
             {
+                _where = $"seed {seed} step {step}";
                 Step();
-                Check($"seed {seed} step {step}");
+                Check();
             }
         }
 
@@ -104,7 +114,7 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
         {
             long id = _random.Next(1, 12);
             var key = ByteString.CopyFromUtf8($"k{_random.Next(8)}");
-            switch (_random.Next(10))
+            switch (_random.Next(11))
             {
                 case 0 or 1:
                     Grant(id);
@@ -120,11 +130,8 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
                     _lessor.Detach(key);
                     _keys.Remove(key);
                     break;
-                case 5:
+                case 5 or 6:
                     Renew(id);
-                    break;
-                case 6:
-                    TakeExpired();
                     break;
                 case 7 when _random.Next(4) == 0:
                     ChangeRole();
@@ -132,8 +139,16 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
                 case 8 when _random.Next(10) == 0:
                     Restore();
                     break;
+                case 9 when _random.Next(4) == 0:
+                    Stall();
+                    break;
                 default:
-                    _nowMs += _random.Next(2500);
+                    for (int rounds = _random.Next(6); rounds > 0; rounds--)
+                    {
+                        _nowMs += _random.NextInt64(RoundMs + 1);
+                        Round();
+                    }
+
                     break;
             }
         }
@@ -142,8 +157,9 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
         {
             long ttl = _random.Next(20);
             bool isGranted = _lessor.Grant(id, ttl, _nowMs, out _) is null;
-            bool isNew = _leases.TryAdd(id, new Simple { Ttl = Math.Max(3, ttl), ExpiryMs = _nowMs + (Math.Max(3, ttl) * 1000) });
-            Assert.Equal(isNew, isGranted);
+            var lease = new Bounds(Math.Max(3, ttl));
+            lease.Restart(_nowMs, lateMs: 0);
+            Assert.Equal(_leases.TryAdd(id, lease), isGranted);
         }
 
         private void Revoke(long id)
@@ -158,40 +174,75 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
 
         private void Renew(long id)
         {
-            LeaseRenewalOutcome expected = !_isPrimary ? LeaseRenewalOutcome.NotPrimary
-                : !_leases.TryGetValue(id, out Simple? lease) ? LeaseRenewalOutcome.Unknown
-                : _nowMs >= lease.ExpiryMs ? LeaseRenewalOutcome.ExpiredNotYetRevoked
-                : LeaseRenewalOutcome.Renewed;
-            Assert.Equal(expected, _lessor.Renew(id, _nowMs).Outcome);
-            if (expected == LeaseRenewalOutcome.Renewed)
+            LeaseRenewal renewal = _lessor.Renew(id, _nowMs);
+            if (!_isPrimary || !_leases.TryGetValue(id, out Bounds? lease))
             {
-                _leases[id].ExpiryMs = Math.Max(_leases[id].ExpiryMs, _nowMs + (_leases[id].Ttl * 1000));
+                Assert.Equal(_isPrimary ? LeaseRenewalOutcome.Unknown : LeaseRenewalOutcome.NotPrimary, renewal.Outcome);
+                return;
+            }
+
+            Judge(lease, isExpired: renewal.TtlSeconds == 0);
+            if (renewal.TtlSeconds > 0)
+            {
+                // Only just after an election may a renewed lease last longer than its time to live.
+                Assert.Equal(lease.Ttl, renewal.TtlSeconds);
+                lease.Restart(_nowMs, lateMs: _nowMs - _electedMs < ElectionMs ? ElectionMs : 0);
             }
         }
 
-        private void TakeExpired()
+        /// <summary>Each expired lease must be handed out at once, and again and again while it exists.</summary>
+        private void Round()
         {
-            var ids = new List<long>();
-            _lessor.TakeExpired(_nowMs, 100, ids);
-            IEnumerable<long> expected = _leases.Where(pair => _isPrimary && Math.Max(pair.Value.ExpiryMs, pair.Value.AgainMs) <= _nowMs).Select(pair => pair.Key);
-            Assert.Equal(expected.Order(), ids.Order());
-            ids.ForEach(id => _leases[id].AgainMs = _nowMs + Lessor.RevokeRetryMs);
+            List<long> ids = [];
+            _lessor.BeginRound(_nowMs, RoundMs);
+            _lessor.TakeExpired(_nowMs, int.MaxValue, ids);
+            ids.FindAll(id => id < 0).ForEach(id => _lessor.Revoke(id, out _));
+            Assert.True(_isPrimary || ids.Count == 0, _where);
+            foreach ((long id, Bounds lease) in _leases.Where(_ => _isPrimary))
+            {
+                lease.TakenMs = ids.Contains(id) ? _nowMs : lease.TakenMs;
+                Judge(lease, isExpired: lease.TakenMs > _nowMs - Lessor.RevokeRetryMs);
+            }
+        }
+
+        private void Stall()
+        {
+            Round();
+            long beganMs = _nowMs;
+            _nowMs += _random.Next(3000, 15_000);
+            foreach (Bounds lease in _leases.Values.Where(lease => !lease.IsExpired))
+            {
+                bool isOwed = !lease.MayHaveHadGrace && lease.EarliestMs > beganMs;
+                lease.MayHaveHadGrace |= lease.EarliestMs < _nowMs + GraceMs;
+                lease.EarliestMs = isOwed ? Math.Max(lease.EarliestMs, _nowMs + GraceMs) : lease.EarliestMs;
+                if (!lease.HasHadGrace && lease.LatestMs < _nowMs + GraceMs)
+                {
+                    (lease.LatestMs, lease.HasHadGrace) = (_nowMs + GraceMs, true);
+                }
+            }
+
+            Round();
         }
 
         private void ChangeRole()
         {
+            _lessor.Demote();
             _isPrimary = _random.Next(3) != 0;
             if (!_isPrimary)
             {
-                _lessor.Demote();
                 return;
             }
 
-            _lessor.Promote(700, _nowMs);
-            foreach (Simple lease in _leases.Values)
+            for (int id = 1; id <= _crowdSeconds * 750; id++)
             {
-                lease.ExpiryMs = _nowMs + (lease.Ttl * 1000) + 700;
-                lease.AgainMs = 0;
+                _lessor.Grant(-id, 3, _nowMs, out _);
+            }
+
+            _electedMs = _nowMs;
+            _lessor.Promote(ElectionMs, _nowMs);
+            foreach (Bounds lease in _leases.Values)
+            {
+                lease.Restart(_nowMs + (ElectionMs / 2), lateMs: (ElectionMs / 2) + (_crowdSeconds * 1000));
             }
         }
 
@@ -204,33 +255,59 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
             }
 
             _lessor.Restore(_lessor.Records(), [.. _keys, KeyValuePair.Create(ByteString.CopyFromUtf8("left"), 99L)], _nowMs);
-            foreach (Simple lease in _leases.Values)
+            foreach (Bounds lease in _leases.Values)
             {
-                lease.ExpiryMs = _nowMs + (lease.Ttl * 1000);
-                lease.AgainMs = 0;
+                lease.Restart(_nowMs, lateMs: 0);
             }
         }
 
-        private void Check(string where)
+        private void Check()
         {
-            Assert.True(_leases.Count == _lessor.Count, where);
-            Assert.True(_isPrimary == _lessor.IsPrimary, where);
-            foreach ((long id, Simple lease) in _leases)
+            Assert.True(_isPrimary == _lessor.IsPrimary, _where);
+            for (long id = 1; id < 12; id++)
             {
-                LeaseInfo info = _lessor.Lookup(id, _nowMs, true)!;
-                long remaining = _isPrimary ? Math.Max(0, lease.ExpiryMs - _nowMs) / 1000 : lease.Ttl;
-                Assert.True(info.GrantedTtlSeconds == lease.Ttl && info.RemainingTtlSeconds == remaining, where);
-                Assert.True(info.Keys.Count == _keys.Count(pair => pair.Value == id), where);
+                LeaseInfo? info = _lessor.Lookup(id, _nowMs, withKeys: true);
+                Assert.True(_leases.TryGetValue(id, out Bounds? lease) == info is not null, _where);
+                if (lease is null)
+                {
+                    continue;
+                }
+
+                long least = _isPrimary ? Math.Max(0, lease.EarliestMs - _nowMs) / 1000 : lease.Ttl;
+                long most = _isPrimary ? Math.Max(0, lease.LatestMs - _nowMs) / 1000 : lease.Ttl;
+                Assert.True(info!.GrantedTtlSeconds == lease.Ttl && info.RemainingTtlSeconds >= least && info.RemainingTtlSeconds <= most, _where);
+                Assert.True(info.Keys.Count == _keys.Count(pair => pair.Value == id), _where);
             }
         }
 
-        private sealed class Simple
+        private void Judge(Bounds lease, bool isExpired)
         {
-            public long Ttl { get; init; }
+            Assert.True(isExpired ? _nowMs >= lease.EarliestMs : _nowMs < lease.LatestMs && !lease.IsExpired, _where);
+            lease.IsExpired = isExpired;
+        }
 
-            public long ExpiryMs { get; set; }
+        private sealed class Bounds(long ttl)
+        {
+            public long Ttl => ttl;
 
-            public long AgainMs { get; set; }
+            public long EarliestMs { get; set; }
+
+            public long LatestMs { get; set; }
+
+            public long TakenMs { get; set; }
+
+            public bool IsExpired { get; set; }
+
+            public bool MayHaveHadGrace { get; set; }
+
+            public bool HasHadGrace { get; set; }
+
+            public void Restart(long fromMs, long lateMs)
+            {
+                EarliestMs = fromMs + (ttl * 1000);
+                LatestMs = EarliestMs + lateMs;
+                (TakenMs, IsExpired, MayHaveHadGrace, HasHadGrace) = (0, false, false, false);
+            }
         }
     }
 }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -110,33 +111,39 @@ internal sealed class KeepAliveRoute(
     RouteDescription description, ILeaseService leases, IServiceProvider services, GatewayApiOptions options, ILogger logger, CancellationToken stopping)
     : StreamRoute(description, options, logger, stopping)
 {
+    private readonly RenewalMemory _memory = options.Memory.Renewals;
+
     public override MessageDescriptor Request => LeaseKeepAliveRequest.Descriptor;
 
     public override MessageDescriptor Response => LeaseKeepAliveResponse.Descriptor;
 
     public override bool HasRequestStream => true;
 
-    protected override Task ExchangeAsync(StreamExchange exchange) =>
-        LeaderRequirement.RunStreamAsync(exchange.Context, services, waiting => RenewAsync(exchange, waiting));
+    protected override Task ExchangeAsync(StreamExchange exchange) => LeaderRequirement.RunStreamAsync(
+        exchange.Context, services, waiting => new Renewals(leases, exchange, _memory).RunAsync(exchange.Context, waiting));
 
-    private async Task RenewAsync(StreamExchange exchange, CancellationToken waiting)
+    private sealed class Renewals(ILeaseService leases, StreamExchange exchange, RenewalMemory memory) : KeepAliveStream(memory)
     {
-        for (bool isFirst = true; await NextAsync(exchange, isFirst, waiting) is { } request; isFirst = false)
-        {
-            await exchange.SendAsync(await leases.KeepAliveAsync(request, exchange.Context));
-        }
-    }
+        private bool _hasRead;
 
-    // Invalid JSON after the first message counts as the end of the input.
-    private static async ValueTask<LeaseKeepAliveRequest?> NextAsync(StreamExchange exchange, bool isFirst, CancellationToken waiting)
-    {
-        try
+        protected override async ValueTask<LeaseKeepAliveRequest?> ReadAsync(CancellationToken cancellation)
         {
-            return await exchange.NextAsync<LeaseKeepAliveRequest>(waiting);
+            try
+            {
+                LeaseKeepAliveRequest? request = await exchange.NextAsync<LeaseKeepAliveRequest>(cancellation);
+                _hasRead = true;
+                return request;
+            }
+            catch (JsonDecodeException) when (_hasRead)
+            {
+                // Invalid JSON after the first message counts as the end of the input.
+                return null;
+            }
         }
-        catch (JsonDecodeException) when (!isFirst)
-        {
-            return null;
-        }
+
+        protected override ValueTask<LeaseKeepAliveResponse> RenewAsync(LeaseKeepAliveRequest request, CallContext context) =>
+            leases.KeepAliveAsync(request, context);
+
+        protected override ValueTask WriteAsync(LeaseKeepAliveResponse response) => exchange.SendAsync(response);
     }
 }

@@ -146,19 +146,25 @@ internal static class LeaseBinding
             .Duplex<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
                 "LeaseKeepAlive",
                 LeaseKeepAliveRequest.Parser,
-                (stream, context) => LeaderRequirement.RunStreamAsync(context, provider, waiting => KeepAliveAsync(service, stream, context, waiting)))
+                (stream, context) => LeaderRequirement.RunStreamAsync(context, provider, waiting => new Renewals(service, stream).RunAsync(context, waiting)))
             .Unary("LeaseTimeToLive", LeaseTimeToLiveRequest.Parser, service.TimeToLiveAsync)
             .Unary("LeaseLeases", LeaseLeasesRequest.Parser, service.LeasesAsync)
         : null;
 
-    // Renews one lease after the other, because clients rely on the order of the responses.
-    private static async Task KeepAliveAsync(
-        ILeaseService service, DuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, CallContext context, CancellationToken waiting)
+    private sealed class Renewals(ILeaseService service, DuplexStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream)
+        : KeepAliveStream(stream.Call.Memory.Renewals)
     {
-        while (await stream.ReadAsync(waiting) is { } request)
+        protected override ValueTask<LeaseKeepAliveRequest?> ReadAsync(CancellationToken cancellation) => stream.ReadAsync(cancellation);
+
+        protected override ValueTask<LeaseKeepAliveResponse> RenewAsync(LeaseKeepAliveRequest request, CallContext context) =>
+            service.KeepAliveAsync(request, context);
+
+        protected override ValueTask WriteAsync(LeaseKeepAliveResponse response)
         {
-            stream.Write(await service.KeepAliveAsync(request, context));
-            await stream.FlushAsync(context.Cancellation);
+            stream.Write(response);
+            return ValueTask.CompletedTask;
         }
+
+        protected override ValueTask FlushAsync() => stream.FlushAsync(stream.Call.Context.Cancellation);
     }
 }

@@ -49,7 +49,7 @@ internal sealed class GrpcCall : IDisposable
         string? encoding = headers.GrpcEncoding;
         bool isCompressed = encoding == GzipMessages.Name && AcceptsGzip(headers.GrpcAcceptEncoding);
         IsCompressed = isCompressed;
-        Buffers = options.Memory.Responses;
+        Memory = options.Memory;
         _writer = new FrameWriter(http.Response.BodyWriter, isCompressed);
 
         // Streams may be silent for hours. Kestrel's minimum data rate would close the whole connection.
@@ -108,8 +108,10 @@ internal sealed class GrpcCall : IDisposable
 
     public bool IsCompressed { get; }
 
+    public ClientMemory Memory { get; }
+
     /// <summary>Counts the responses that wait for their client.</summary>
-    public ClientBuffers Buffers { get; }
+    public ClientBuffers Buffers => Memory.Responses;
 
     /// <summary>Path of the method, for logs.</summary>
     public string Path => _method.Path;
