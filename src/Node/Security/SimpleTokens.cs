@@ -51,15 +51,8 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
             return null;
         }
 
-        // An index beyond the read index is of another log, for example from before a restore. Waiting would not help.
-        Task? caughtUp = state.AppliedIndex < index ? CatchUp?.Invoke() : null;
-        long deadlineMs = clock.NowMs + MaxWaitMs;
-        while (state.AppliedIndex < index && caughtUp is not { IsCompleted: true } && clock.NowMs < deadlineMs)
-        {
-            await Task.Delay(PollInterval, clock.Time, cancellation);
-        }
-
-        StoredToken? storedToken = Find(fingerprint, index) ?? await ShareLookupAsync(fingerprint, index, cancellation);
+        StoredToken? storedToken = (state.AppliedIndex >= index ? Find(fingerprint, index) : null)
+            ?? await ShareLookupAsync(fingerprint, index, cancellation);
         if (storedToken is null)
         {
             return null;
@@ -203,7 +196,11 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
             {
                 if (!_lookups.TryGetValue((fingerprint, index), out lookup))
                 {
-                    _lookups[(fingerprint, index)] = lookup = LookUpAndForgetAsync(fingerprint, index, cancellation);
+                    lookup = LookUpAndForgetAsync(fingerprint, index, cancellation);
+                    if (!lookup.IsCompleted)
+                    {
+                        _lookups.Add((fingerprint, index), lookup);
+                    }
                 }
             }
 
@@ -222,8 +219,14 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
     {
         try
         {
-            // The caller adds this task to the table first. The previous lookup may have stored the token a moment ago.
-            await Task.Yield();
+            // An index beyond the read index is of another log, for example from before a restore. Waiting would not help.
+            Task? caughtUp = state.AppliedIndex < index ? CatchUp?.Invoke() : null;
+            long deadlineMs = clock.NowMs + MaxWaitMs;
+            while (state.AppliedIndex < index && caughtUp is not { IsCompleted: true } && clock.NowMs < deadlineMs)
+            {
+                await Task.Delay(PollInterval, clock.Time, cancellation);
+            }
+
             return Find(fingerprint, index) ?? await LookUpOnPeersAsync(fingerprint, index, cancellation);
         }
         finally
