@@ -155,7 +155,8 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
 /// <summary>Leases of a cluster that forwards writes. The source counts them down, so it also answers questions about them.</summary>
 internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder forwarder, Authorizer authorizer, EtcdStateMachine machine) : ILeaseService
 {
-    private readonly ForwardingLimiter _renewals = new();
+    /// <summary>Each renewal opens a stream at the source, and may have to log in there. So those of one client go one at a time.</summary>
+    private readonly ForwardingLimiter _renewals = new(maxSlots: int.MaxValue, maxSlotsPerStream: 1);
 
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
     {
@@ -186,16 +187,22 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.KeepAliveAsync(request, context);
         }
 
-        await CheckAsync(request.ID, context);
         await _renewals.TakeAsync(context);
         try
         {
-            return await forwarder.RenewAsync(request, context.Cancellation);
+            if (forwarder.IsOn)
+            {
+                await CheckAsync(request.ID, context);
+                return await forwarder.RenewAsync(request, context.Cancellation);
+            }
         }
         finally
         {
             _renewals.Release(context);
         }
+
+        // This cluster has taken over during the wait.
+        return await inner.KeepAliveAsync(request, context);
     }
 
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)

@@ -1,26 +1,30 @@
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Services;
 
 /// <summary>
-/// Limits the renewals that a member forwards at once. Waiting streams are served round-robin, and no stream takes the last free slots, so
-/// one whose responses hang cannot block the others. The context of a call identifies its stream. Thread-safe.
+/// Limits the renewals that a member forwards at once. Waiting streams are served round-robin. A stream takes only a part of the
+/// free slots, so one whose responses hang cannot block the others. The context of a call identifies its stream. Thread-safe.
 /// </summary>
-internal sealed class ForwardingLimiter
+internal sealed class ForwardingLimiter(int maxSlots, int maxSlotsPerStream)
 {
     /// <summary>Half of the calls that a leader accepts from one member, in every release. Views and token lookups need the rest.</summary>
-    public const int MaxSlots = 512;
+    public const int MaxCallsToLeader = 512;
 
-    /// <summary>A stream may hold this many slots for each that is still free: about 400 if it is alone.</summary>
-    private const int HeldPerFreeSlot = 4;
+    /// <summary>A stream may hold this many slots for each that is still free: four fifths of all if it is alone.</summary>
+    private const long HeldPerFreeSlot = 4;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<CallContext, Caller> _callers = [];
     private readonly Queue<Caller> _waitingCallers = [];
-    private int _freeSlots = MaxSlots;
+    private int _freeSlots = maxSlots;
+
+    public static ForwardingLimiter ForLeader() => new(MaxCallsToLeader, MaxCallsToLeader);
 
     /// <summary>Takes a slot. Call <see cref="Release"/> with the same context.</summary>
     /// <exception cref="OperationCanceledException">The call was canceled, and has no slot.</exception>
+    /// <exception cref="EtcdException">See <see cref="FailWaiters"/>.</exception>
     public ValueTask TakeAsync(CallContext context)
     {
         lock (_gate)
@@ -58,6 +62,30 @@ internal sealed class ForwardingLimiter
         }
     }
 
+    /// <summary>Ends the wait of the chosen streams with a timeout, after which their clients try another member.</summary>
+    public void FailWaiters(Func<CallContext, bool> isChosen)
+    {
+        lock (_gate)
+        {
+            for (int count = _waitingCallers.Count; count > 0; count--)
+            {
+                Caller caller = _waitingCallers.Dequeue();
+                if (!isChosen(caller.Context))
+                {
+                    _waitingCallers.Enqueue(caller);
+                    continue;
+                }
+
+                while (caller.Waiters.TryDequeue(out TaskCompletionSource? waiter))
+                {
+                    waiter.TrySetException(new EtcdException(EtcdErrors.Timeout));
+                }
+
+                ForgetIfIdle(caller);
+            }
+        }
+    }
+
     private static async ValueTask WaitAsync(TaskCompletionSource waiter, CancellationToken cancellation)
     {
         using CancellationTokenRegistration registration =
@@ -65,7 +93,7 @@ internal sealed class ForwardingLimiter
         await waiter.Task;
     }
 
-    private bool MayTake(Caller caller) => caller.Slots < HeldPerFreeSlot * _freeSlots;
+    private bool MayTake(Caller caller) => caller.Slots < Math.Min(maxSlotsPerStream, HeldPerFreeSlot * _freeSlots);
 
     private bool TryTake(Caller caller)
     {
@@ -87,7 +115,7 @@ internal sealed class ForwardingLimiter
             Caller caller = _waitingCallers.Dequeue();
             passed = MayTake(caller) ? 0 : passed + 1;
 
-            // A canceled waiter takes no slot.
+            // A waiter that was canceled or has failed takes no slot.
             if (passed == 0 && caller.Waiters.Dequeue().TrySetResult())
             {
                 TryTake(caller);

@@ -35,7 +35,7 @@ internal sealed class LeaseService(
     private readonly SemaphoreSlim _listing = new(1);
 
     private readonly LeaseRenewer _renewer = new(stateMachine, proposer, reads, clock, observer);
-    private readonly ForwardingLimiter _forwarding = new();
+    private readonly ForwardingLimiter _forwarding = ForwardingLimiter.ForLeader();
 
     public void Dispose() => _listing.Dispose();
 
@@ -90,6 +90,7 @@ internal sealed class LeaseService(
         // Set the header before the renewal, so that its revision is not later than the state in which the lease is renewed.
         var response = new LeaseKeepAliveResponse { Header = headers.At(stateMachine.Kv.CurrentRevision), ID = request.ID };
         bool hasSlot = false;
+        int attempts = 0;
         try
         {
             response.TTL = await RunOnLeaderAsync(() => _renewer.RenewAsync(request.ID, context.Cancellation), ForwardAsync, context);
@@ -114,6 +115,11 @@ internal sealed class LeaseService(
                 {
                     return await _renewer.RenewAsync(request.ID, context.Cancellation);
                 }
+            }
+
+            if (++attempts % MaxAttemptsIfLeaderIsRequired == 0)
+            {
+                FailWaitersAfter(attempts);
             }
 
             LeaseKeepAliveResponse answer = await leaderCalls.CallUnlessLeaderChangesAsync(
@@ -261,6 +267,11 @@ internal sealed class LeaseService(
     /// <summary>Enough for a handover. A client that requires a leader then tries another member, while its lease still lasts.</summary>
     private const int MaxAttemptsIfLeaderIsRequired = 20;
 
+    private static int MaxAttemptsOf(CallContext context) => context.RequireLeader ? MaxAttemptsIfLeaderIsRequired : MaxAttempts;
+
+    /// <summary>Renewals that wait for a slot would find no leader either. They must not begin their own attempts only after these.</summary>
+    private void FailWaitersAfter(int attempts) => _forwarding.FailWaiters(waiter => attempts >= MaxAttemptsOf(waiter));
+
     private void RequireLeader()
     {
         if (!leaderCalls.IsLeader)
@@ -275,7 +286,7 @@ internal sealed class LeaseService(
     /// </summary>
     private async ValueTask<TResponse> RunOnLeaderAsync<TResponse>(Func<ValueTask<TResponse>> runLocally, Func<ValueTask<TResponse>> forwardToLeader, CallContext context)
     {
-        int maxAttempts = context.RequireLeader ? MaxAttemptsIfLeaderIsRequired : MaxAttempts;
+        int maxAttempts = MaxAttemptsOf(context);
         for (int attempt = 1; ; attempt++)
         {
             try

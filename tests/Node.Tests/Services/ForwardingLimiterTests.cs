@@ -7,7 +7,7 @@ namespace WebEtcd.Node.Tests.Services;
 
 public sealed class ForwardingLimiterTests
 {
-    private readonly ForwardingLimiter _limiter = new();
+    private readonly ForwardingLimiter _limiter = ForwardingLimiter.ForLeader();
 
     [Fact]
     public void All_streams_together_stay_at_half_the_call_limit_of_a_leader()
@@ -54,9 +54,23 @@ public sealed class ForwardingLimiterTests
         Assert.True(Take(new CallContext(), 1)[0].IsCompleted);
     }
 
+    [Fact]
+    public async Task A_limit_for_each_stream_holds_back_no_other_stream()
+    {
+        var limiter = new ForwardingLimiter(maxSlots: int.MaxValue, maxSlotsPerStream: 1);
+        CallContext stream = new();
+        await limiter.TakeAsync(stream);
+        Task second = limiter.TakeAsync(stream).AsTask();
+        Assert.False(second.IsCompleted);
+        Assert.True(limiter.TakeAsync(new CallContext()).AsTask().IsCompleted);
+
+        limiter.Release(stream);
+        await second.Soon();
+    }
+
     private CallContext[] Fill()
     {
-        CallContext[] holders = [.. Enumerable.Range(0, ForwardingLimiter.MaxSlots).Select(_ => new CallContext())];
+        CallContext[] holders = [.. Enumerable.Range(0, ForwardingLimiter.MaxCallsToLeader).Select(_ => new CallContext())];
         Assert.All(holders, holder => Assert.True(Take(holder, 1)[0].IsCompleted));
         return holders;
     }

@@ -169,8 +169,27 @@ public sealed class LeaseScenarioTests
         });
 
         Assert.All(stream.Responses, response => Assert.Equal(60, response.TTL));
-        Assert.InRange(mostCalls, ForwardingLimiter.MaxSlots / 2, ForwardingLimiter.MaxSlots);
+        Assert.InRange(mostCalls, ForwardingLimiter.MaxCallsToLeader / 2, ForwardingLimiter.MaxCallsToLeader);
         Assert.InRange(leader.State.AppliedIndex - indexBefore, 1UL, 50UL);
+    }
+
+    [Fact]
+    public void A_queued_stream_that_requires_a_leader_leaves_a_cut_off_follower_in_time()
+    {
+        using LeaseWorld world = Start();
+        long id = world.Grant(1, 60)[0];
+        MemberLife follower = world.Followers[0].Life!;
+        world.CutOff(follower.Member);
+        SimulatedStream[] patient = [.. Enumerable.Range(0, 6).Select(_ => Renew(world, follower, [.. Enumerable.Repeat(id, 450)]))];
+        world.RunFor(10 * Millisecond);
+        var hurried = new SimulatedStream(world, follower, requiresLeader: true);
+        hurried.Send([id]);
+
+        world.RunFor(1200 * Millisecond);
+        Assert.True(hurried.IsOver);
+        Assert.DoesNotContain(patient, stream => stream.IsOver);
+        world.RunFor(5 * Second);
+        Assert.All(patient, stream => Assert.True(stream.IsOver));
     }
 
     [Fact]

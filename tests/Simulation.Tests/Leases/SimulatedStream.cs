@@ -17,12 +17,12 @@ internal sealed class SimulatedStream : KeepAliveStream
     private TaskCompletionSource? _arrival;
     private bool _hasFailed;
 
-    public SimulatedStream(LeaseWorld world, MemberLife life)
+    public SimulatedStream(LeaseWorld world, MemberLife life, bool requiresLeader = false)
         : base(world.Faults.MemoryOf(life))
     {
         _world = world;
         _life = life;
-        Deliver(() => life.Threads.Run(ServeAsync));
+        Deliver(() => life.Threads.Run(() => ServeAsync(new CallContext { RequireLeader = requiresLeader })));
     }
 
     public bool IsOver => _hasFailed || _life.IsOver;
@@ -72,11 +72,11 @@ internal sealed class SimulatedStream : KeepAliveStream
 
     private void Deliver(Action arrival) => _life.Member.Arrive(_life, () => _life.Enter(arrival));
 
-    private async void ServeAsync()
+    private async void ServeAsync(CallContext context)
     {
         try
         {
-            await RunAsync(CallContext.None, CancellationToken.None);
+            await RunAsync(context, CancellationToken.None);
         }
         catch (EtcdException error)
         {
