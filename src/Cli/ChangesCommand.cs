@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Cli;
@@ -15,7 +16,7 @@ internal static class ChangesCommand
 
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors, CancellationToken cancellation)
     {
-        var options = ChangesOptions.Parse(args, DateTimeOffset.Now, TimeZoneInfo.Local);
+        var options = ChangesOptions.Parse(args, DateTimeOffset.Now, TimeZoneInfo.Local, TerminalZone.FindUnknown());
         if (await options.PrintHelpOrErrorsAsync(output, errors) is { } exitCode)
         {
             return exitCode;
@@ -30,7 +31,7 @@ internal static class ChangesCommand
             {
                 using var remote = new ChangesRemote(member, options);
                 await SignInAsync(remote, options, login, errors, cancellation);
-                long revision = await PrintPastChangesAsync(remote, options, output, cancellation);
+                long revision = await PrintPastChangesAsync(remote, options, output, errors, cancellation);
                 hasPrinted = true;
                 if (options.FollowsNewChanges)
                 {
@@ -78,9 +79,11 @@ internal static class ChangesCommand
         error.Message == EtcdErrors.AuthNotEnabled.Message || (error.Message == EtcdErrors.AuthFailed.Message && options.Tls.CertificateFile is not null);
 
     /// <summary>Prints the oldest change first. Returns the revision up to which all changes were printed.</summary>
-    private static async Task<long> PrintPastChangesAsync(ChangesRemote remote, ChangesOptions options, TextWriter output, CancellationToken cancellation)
+    private static async Task<long> PrintPastChangesAsync(
+        ChangesRemote remote, ChangesOptions options, TextWriter output, TextWriter errors, CancellationToken cancellation)
     {
-        (List<JsonElement> changes, long revision) = await remote.ListAsync(cancellation);
+        PastChanges past = await remote.ListAsync(cancellation);
+        List<JsonElement> changes = past.Changes;
         if (changes.Count == 0 && remote.OnlyUser is not null && !options.FollowsNewChanges)
         {
             // A mistyped password must not look like "nothing has changed".
@@ -88,13 +91,22 @@ internal static class ChangesCommand
                 "--user is neither a login nor the user of a change. Correct it, or leave it out.", null, HttpStatusCode.Unauthorized);
         }
 
-        changes.Reverse();
-        foreach (JsonElement change in changes)
+        foreach (JsonElement change in Enumerable.Reverse(changes))
         {
             Print(change, options, output);
         }
 
-        return revision;
+        if (past.Hint is { } hint)
+        {
+            await errors.WriteLineAsync($"webetcd changes: {hint}");
+        }
+
+        if (past.IsCut && options is { IsLimitDefault: true, FollowsNewChanges: false })
+        {
+            await errors.WriteLineAsync($"webetcd changes: Only the newest {changes.Count} changes are listed. For more, give --limit or --since.");
+        }
+
+        return past.Revision;
     }
 
     private static void Print(JsonElement change, ChangesOptions options, TextWriter output) =>
@@ -125,7 +137,7 @@ internal static class ChangeLine
     private static string KeyOf(JsonElement change) => change.TryGetProperty("key64", out JsonElement bytes) ? "base64:" + bytes.GetString() : TextOf(change, "key");
 
     /// <summary>Returns a property, with escaped control characters, since a name could otherwise send commands to the terminal.</summary>
-    private static string TextOf(JsonElement change, string name)
+    public static string TextOf(JsonElement change, string name)
     {
         string text = change.TryGetProperty(name, out JsonElement value) ? value.GetString() ?? "" : "";
         return text.Any(char.IsControl) ? string.Concat(text.Select(static letter => char.IsControl(letter) ? $"\\u{(int)letter:x4}" : letter.ToString())) : text;
@@ -147,8 +159,8 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
         new("prefix", "", "Only keys with this prefix.", (o, v) => o.Query["key"] = v),
         new("key", "", "Only this key. With --cert and without --key-file, it is the private key, as in etcdctl.", (o, v) => o._key = v),
         FilterFlag("contains", "Only keys that contain this text."),
-        new("since", "", $"Only changes from this time on: {TimeText.Forms}.", (o, v) => o.Query["since"] = o.ParseTime(v)),
-        new("until", "", "Only changes up to this time.", (o, v) => o.Query["until"] = o.ParseTime(v)),
+        new("since", "", $"Only changes from this time on: {TimeText.Forms}.", (o, v) => o._since = o.ParseTime(v)),
+        new("until", "", "Only changes up to this time. Without a day or a year, it is never before --since.", (o, v) => o._until = (v, o.ParseTime(v))),
         FilterFlag("user", "Only changes by this user. With a password and without --login, it logs in, as in etcdctl."),
         FilterFlag("address", "Only changes from this address, or from all addresses that begin with this text, such as 10.0."),
         FilterFlag("client", "Only changes by clients with this text in their name."),
@@ -166,6 +178,9 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
 
     private DateTimeOffset _now;
     private TimeZoneInfo? _zone;
+    private string? _unknownZone;
+    private DateTimeOffset? _since;
+    private (string Text, DateTimeOffset Time)? _until;
     private string? _key;
 
     /// <summary>The value of --user if it was taken for <c>name:password</c>, but may be a name with a colon; otherwise null.</summary>
@@ -177,16 +192,36 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
     /// <summary>Maximum number of past changes; null for all.</summary>
     public int? MaxChanges { get; private set; }
 
+    /// <summary>Whether the user has not chosen <see cref="MaxChanges"/>, and so may not know of it.</summary>
+    public bool IsLimitDefault { get; private set; }
+
     public bool FollowsNewChanges { get; private set; }
 
     public bool WritesJson { get; private set; }
 
     /// <param name="now">The current time, in the time zone of the user.</param>
     /// <param name="zone">The time zone of the user, whose offset may be another on other days; null for the offset of <paramref name="now"/>.</param>
-    public static ChangesOptions Parse(string[] args, DateTimeOffset now, TimeZoneInfo? zone = null)
+    /// <param name="unknownZone">See <see cref="TerminalZone.FindUnknown()"/>.</param>
+    public static ChangesOptions Parse(string[] args, DateTimeOffset now, TimeZoneInfo? zone = null, string? unknownZone = null)
     {
-        var options = new ChangesOptions { _now = now, _zone = zone };
+        var options = new ChangesOptions { _now = now, _zone = zone, _unknownZone = unknownZone };
         options.ReadClientArguments(args);
+        if (options._since is { } since)
+        {
+            options.Query["since"] = TextOf(since);
+        }
+
+        if (options._until is { } until)
+        {
+            options.Query["until"] = TextOf(TimeText.ResolveEnd(until.Text, until.Time, options._since, zone));
+        }
+
+        if (unknownZone is not null && options is { WritesJson: false, Errors.Count: 0 })
+        {
+            options.Warnings.Add($"The time zone of TZ={unknownZone} cannot be loaded, so times are printed in UTC.");
+        }
+
+        options.IsLimitDefault = options.MaxChanges is null;
         options.MaxChanges ??= options.Query.ContainsKey("since") ? null : DefaultLimit;
         return options;
     }
@@ -215,10 +250,22 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
     /// <summary>A flag whose value is passed on as the parameter of the REST API with the same name.</summary>
     private static Flag<ChangesOptions> FilterFlag(string name, string help) => new(name, "", help, (o, v) => o.Query[name] = v);
 
-    private string ParseTime(string text) => TimeText.TryParse(text, _now, out DateTimeOffset time, _zone)
-        ? time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture)
-        : throw new FlagFormatException($"must be a time: {TimeText.ExplainAmbiguity(text, _now, _zone) ?? TimeText.Forms}");
+    private static string TextOf(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private DateTimeOffset ParseTime(string text)
+    {
+        TerminalZone.RequireKnown(text, _now, _unknownZone);
+        return TimeText.TryParse(text, _now, out DateTimeOffset time, _zone)
+            ? time
+            : throw new FlagFormatException($"must be a time: {TimeText.Advise(text, _now, _zone)}");
+    }
 }
+
+/// <param name="Changes">Newest first.</param>
+/// <param name="Revision">The list has no later change.</param>
+/// <param name="IsCut">Whether the limit has left older changes out.</param>
+/// <param name="Hint">What else the list leaves out; null for nothing, and from members of earlier releases.</param>
+internal sealed record PastChanges(List<JsonElement> Changes, long Revision, bool IsCut, string? Hint);
 
 /// <summary>Reads changes from a member over its REST API.</summary>
 internal sealed class ChangesRemote(Uri member, ChangesOptions options) : MemberRemote(member, options.Tls, "webetcd-changes")
@@ -229,25 +276,28 @@ internal sealed class ChangesRemote(Uri member, ChangesOptions options) : Member
     /// <summary>A filter that this command applies itself, since the text may contain a password, which must not be part of an address.</summary>
     public string? OnlyUser { get; set; }
 
-    /// <summary>Returns the requested changes, newest first, and the revision up to which the list is complete.</summary>
-    public async Task<(List<JsonElement> Changes, long Revision)> ListAsync(CancellationToken cancellation)
+    public async Task<PastChanges> ListAsync(CancellationToken cancellation)
     {
         var changes = new List<JsonElement>();
         long revision = 0;
         string? cursor = null;
+        JsonElement page;
+        bool isCut;
         do
         {
             int missing = (options.MaxChanges ?? int.MaxValue) - changes.Count;
             int limit = OnlyUser is null ? Math.Min(PageSize, missing) : PageSize;
             string address = AddressWith(("limit", limit.ToString(CultureInfo.InvariantCulture)), ("cursor", cursor), ("to", revision > 0 ? revision.ToString(CultureInfo.InvariantCulture) : null));
             using HttpResponseMessage response = await Http.GetAsync(new Uri(address, UriKind.Relative), cancellation);
-            JsonElement page = await ReadJsonAsync(response, cancellation);
+            page = await ReadJsonAsync(response, cancellation);
             revision = revision > 0 ? revision : page.GetProperty("revision").GetInt64();
-            changes.AddRange(page.GetProperty("changes").EnumerateArray().Where(IsWanted).Take(missing));
+            JsonElement[] wanted = [.. page.GetProperty("changes").EnumerateArray().Where(IsWanted)];
+            changes.AddRange(wanted.Take(missing));
             cursor = page.TryGetProperty("next", out JsonElement nextCursor) ? nextCursor.GetString() : null;
+            isCut = cursor is not null || wanted.Length > missing;
         }
         while (cursor is not null && changes.Count < (options.MaxChanges ?? int.MaxValue));
-        return (changes, revision);
+        return new PastChanges(changes, revision, isCut, HintOf(page, isCut ? changes[^1] : null));
     }
 
     /// <summary>Prints each new change from a revision on. After a lost connection, continues after the last received event.</summary>
@@ -288,6 +338,19 @@ internal sealed class ChangesRemote(Uri member, ChangesOptions options) : Member
 
             await Task.Delay(ReconnectDelay, cancellation);
         }
+    }
+
+    /// <summary>A list that its limit has ended after the compacted revision lacks nothing by that compaction.</summary>
+    /// <param name="lastAllowed">The change at which the limit has ended the list; null if it is complete.</param>
+    private static string? HintOf(JsonElement lastPage, JsonElement? lastAllowed)
+    {
+        if (lastPage.TryGetProperty("compactRevision", out JsonElement compacted)
+            && lastAllowed?.GetProperty("revision").GetInt64() >= compacted.GetInt64())
+        {
+            return lastPage.TryGetProperty("partial", out _) ? ChangeListGaps.OnlyReadableKeys : null;
+        }
+
+        return ChangeLine.TextOf(lastPage, "hint") is { Length: > 0 } hint ? hint : null;
     }
 
     private static async IAsyncEnumerable<(string? Id, JsonElement? Change)> ReadEventsAsync(StreamReader lines, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancellation)

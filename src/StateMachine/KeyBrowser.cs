@@ -41,7 +41,7 @@ public sealed class KeyBrowser
     public FolderPage ListFolder(FolderQuery query, IReadOnlyList<(ByteString Key, ByteString RangeEnd)>? readable = null)
     {
         ArgumentNullException.ThrowIfNull(query);
-        FolderPage page = _folders.List(query, readable is null ? null : IntervalSet.Of(readable));
+        FolderPage page = _folders.List(query, readable is null ? null : IntervalSet.Of(readable)) with { IsPartial = readable is not null };
         return query.Revision > 0 || _leases.AttachedKeyCount == 0
             ? page
             : page with { Entries = [.. page.Entries.Select(entry => entry.IsFolder ? entry : entry with { Lease = _leases.LeaseOf(UnsafeByteOperations.UnsafeWrap(entry.Name)) })] };

@@ -16,6 +16,48 @@ public sealed class ChangesOptionsTests
         Assert.Equal(100, ChangesOptions.Parse([], Now).MaxChanges);
     }
 
+    [Theory]
+    [InlineData("--since=08:00", "--until=18:00")]
+    [InlineData("--until=18:00", "--since=08:00")]
+    public void An_end_later_today_is_not_taken_for_yesterday(string first, string second) =>
+        Assert.Equal("2030-01-31T16:00:00.000Z", ChangesOptions.Parse([first, second], Now).Query["until"]);
+
+    [Theory]
+    [InlineData("08:00", false)]
+    [InlineData("31 Dec", false)]
+    [InlineData("2029-12-31 04:00", false)]
+    [InlineData("90m", true)]
+    [InlineData("08:00 UTC", true)]
+    [InlineData("2029-12-31 04:00 +09:00", true)]
+    [InlineData("@1896102000", true)]
+    [InlineData("20300131-140005", true)]
+    public void Only_a_local_time_needs_the_zone_of_TZ(string time, bool isAccepted)
+    {
+        var options = ChangesOptions.Parse(["--since", time], Now, TimeZoneInfo.Utc, unknownZone: "KST-9");
+
+        Assert.Equal(isAccepted ? 0 : 1, options.Errors.Count);
+        Assert.All(options.Errors, error => Assert.Contains("TZ=KST-9 cannot be loaded. Add its offset", error, StringComparison.Ordinal));
+        Assert.Equal(isAccepted, options.Warnings.Exists(warning => warning.Contains("printed in UTC", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("", true)]
+    [InlineData("UTC", true)]
+    [InlineData(":Etc/UTC", true)]
+    [InlineData("UTC0", true)]
+    [InlineData("GMT+00:00", true)]
+    [InlineData("Asia/Seoul", false)]
+    [InlineData("KST-9", false)]
+    [InlineData("UTC+9", false)]
+    [InlineData("GMT0BST", false)]
+    [InlineData(":/no/such/file", false)]
+    public void A_zone_that_has_fallen_back_to_UTC_is_unknown(string? variable, bool isKnown)
+    {
+        Assert.Equal(isKnown ? null : variable, TerminalZone.FindUnknown(variable, TimeZoneInfo.Utc));
+        Assert.Null(TerminalZone.FindUnknown(variable, TimeZoneInfo.CreateCustomTimeZone("loaded", TimeSpan.Zero, null, null)));
+    }
+
     [Fact]
     public void Key_filters_changes_and_key_file_is_for_the_certificate()
     {

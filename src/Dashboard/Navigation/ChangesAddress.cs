@@ -88,7 +88,7 @@ public sealed record ChangesAddress(string Prefix = "")
         byte[] end = ParseKey(End, ref problem);
         byte[] containedBytes = ParseKey(Contains, ref problem);
         DateTimeOffset? since = ParseTime(Since, now, ref problem);
-        DateTimeOffset? until = ParseTime(Until, now, ref problem);
+        DateTimeOffset? until = ParseTime(Until, now, ref problem) is { } usual ? TimeText.ResolveEnd(Until, usual, since) : null;
         bool isSingleKey = key.Length > 0 && end.Length == 0;
         if (isSingleKey && !key.AsSpan().StartsWith(prefix))
         {

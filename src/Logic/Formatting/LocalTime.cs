@@ -60,7 +60,8 @@ public sealed class LocalTime
     }
 
     /// <summary>Converts what a user typed to its form in an address: a time becomes UTC; an age such as <c>1h</c>, a revision, and text that is no time stay as they are.</summary>
-    public string ToAddress(string typed, DateTimeOffset now)
+    /// <param name="start">For the end of a period: its start, as the address has it.</param>
+    public string ToAddress(string typed, DateTimeOffset now, string start = "")
     {
         string text = typed.Trim();
         DateTimeOffset[] moments = TimeText.FindMoments(text, At(now), _zone);
@@ -75,21 +76,30 @@ public sealed class LocalTime
             return text;
         }
 
+        time = TimeText.ResolveEnd(text, time, MomentOf(start, now), _zone);
         return time.UtcDateTime.ToString(FormatFor(time.UtcDateTime, "yyyy-MM-dd'T'HH:mm"), CultureInfo.InvariantCulture) + "Z";
     }
 
     /// <summary>Converts a text of an address to what a user would type for it.</summary>
-    public string ToInput(string text, DateTimeOffset now)
+    /// <inheritdoc cref="ToAddress"/>
+    public string ToInput(string text, DateTimeOffset now, string start = "")
     {
-        if (TimeText.IsAge(text) || !TimeText.TryParse(text, now.ToUniversalTime(), out DateTimeOffset time))
+        if (TimeText.IsAge(text) || MomentOf(text, now) is not { } usual)
         {
             return text;
         }
 
+        DateTimeOffset? first = MomentOf(start, now);
+        DateTimeOffset time = TimeText.ResolveEnd(text, usual, first);
         DateTimeOffset local = At(time);
-        bool isToday = time <= now && local.Date == At(now).Date;
-        return TimeText.FormatLocal(time, _zone, FormatFor(local.DateTime, isToday ? "HH:mm" : "yyyy-MM-dd HH:mm"));
+
+        // Without its date, an end before the start would be read as that of a later day.
+        bool needsDate = time > now || local.Date != At(now).Date || time < first;
+        return TimeText.FormatLocal(time, _zone, FormatFor(local.DateTime, needsDate ? "yyyy-MM-dd HH:mm" : "HH:mm"));
     }
+
+    private static DateTimeOffset? MomentOf(string addressText, DateTimeOffset now) =>
+        TimeText.TryParse(addressText, now.ToUniversalTime(), out DateTimeOffset time) ? time : null;
 
     // Leaves out seconds that are zero.
     private static string FormatFor(DateTime time, string format) => time.Millisecond > 0 && format.Length > 5 ? format + ":ss.fff" : time.Second > 0 || time.Millisecond > 0 ? format + ":ss" : format;

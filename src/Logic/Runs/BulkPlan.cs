@@ -92,6 +92,12 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     /// <summary>For the rest of an unfinished run, the revision of its first dry run; null for other plans.</summary>
     public long? FirstRevision { get; init; }
 
+    /// <summary>Whether the action may concern keys that the user may not read. They are not in <see cref="Keys"/>, and stay as they are.</summary>
+    public bool HasHiddenKeys { get; init; }
+
+    /// <summary>The number of keys that the action was meant to write, and that the plan leaves alone.</summary>
+    public int LeftCount => Keys.Count(key => key.Change is not (PlannedChange.Unchanged or PlannedChange.Kept) || IsWritten(key)) - Writes.Count;
+
     public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
 
     /// <summary>The keys that a run deletes or moves away; null for other plans.</summary>

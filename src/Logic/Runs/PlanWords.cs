@@ -26,6 +26,11 @@ internal static class PlanWords
         _ => "restored",
     };
 
+    /// <summary>For <see cref="BulkPlan.HasHiddenKeys"/>. It gives neither their names nor their number.</summary>
+    public static string HiddenKeys(BulkPlan plan) => plan.IsRestore
+        ? "This undo is partial: keys that you may not read were changed too, and it leaves them alone. A user who may read them can undo the rest."
+        : "Keys that you may not read are neither searched nor changed.";
+
     /// <summary>What a run does to a key, or has done to it.</summary>
     public static string Action(BulkPlan plan, PlannedChange change, bool isDone) => change switch
     {

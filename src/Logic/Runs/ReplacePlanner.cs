@@ -13,7 +13,14 @@ namespace WebEtcd.Logic.Runs;
 
 /// <param name="Names">The keys that may have a match, in key order.</param>
 /// <param name="Revision">0 if nothing was searched, because the scope has only single keys.</param>
-internal sealed record ReplaceSearch(ReplaceAction Action, TextReplacer Replacer, IReadOnlyList<byte[]> Names, long Revision);
+internal sealed record ReplaceSearch(ReplaceAction Action, TextReplacer Replacer, IReadOnlyList<byte[]> Names, long Revision)
+{
+    /// <summary>The number of keys in the scope that the user may read.</summary>
+    public long SearchedKeys { get; init; }
+
+    /// <inheritdoc cref="FindProgress.IsPartial"/>
+    public bool IsPartial { get; init; }
+}
 
 /// <param name="Binary">The keys that are left alone because their values are not text.</param>
 internal sealed record ReplacePlan(BulkPlan Plan, IReadOnlyList<byte[]> Binary);
@@ -28,7 +35,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <summary>The first step. It may take long, but little memory, so it needs no turn among the conversions of files.</summary>
-    /// <exception cref="EtcdException">The pattern is invalid or too slow, or too many values match.</exception>
+    /// <exception cref="EtcdException">The pattern is invalid or too slow, too many values match, or a folder is not readable.</exception>
     public async Task<ReplaceSearch> FindAsync(ReplaceAction action, CallContext call)
     {
         // The caller may be the circuit of a page, which must stay responsive.
@@ -41,6 +48,8 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         KeyScope scope = RunIntents.ScopeOf(action.Scope);
         List<byte[]> names = [.. scope.Parts.Where(part => !part.IsPrefix).Select(part => part.Name)];
         long revision = 0;
+        long searchedKeys = names.Count;
+        bool isPartial = false;
         foreach ((byte[] prefix, _) in scope.Parts.Where(part => part.IsPrefix))
         {
             FindQuery query = new(prefix, action.Find, FindQuery.MaxLimit)
@@ -51,11 +60,15 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
                 InNames = false,
                 InValues = true,
                 Revision = revision,
+                NeedsPermission = prefix.Length > 0,
             };
+            long searchedBefore = searchedKeys;
             await foreach (FindProgress progress in browser.FindAsync(query, call))
             {
                 names.AddRange(progress.Hits.Select(hit => hit.Key));
                 revision = progress.Revision;
+                searchedKeys = searchedBefore + progress.SearchedKeys;
+                isPartial |= progress.IsPartial;
             }
 
             if (names.Count >= FindQuery.MaxLimit)
@@ -66,7 +79,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
 
         names.RemoveAll(name => rules.IsMasked(name) || name.AsSpan().IndexOf(scope.Contains) < 0);
         names.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        return new ReplaceSearch(action, replacer, names, revision);
+        return new ReplaceSearch(action, replacer, names, revision) { SearchedKeys = searchedKeys, IsPartial = isPartial };
     }
 
     /// <param name="mostBytes">Limits the size of all new values.</param>
@@ -101,7 +114,8 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         }
 
         RunAction action = search.Action.WholeWords ? new() { ReplaceWords = search.Action } : new() { Replace = search.Action };
-        return new ReplacePlan(new BulkPlan(RunKind.Replace, reader.Revision, planned) { Action = action }, binary);
+        BulkPlan plan = new(RunKind.Replace, reader.Revision, planned) { Action = action, HasHiddenKeys = search.IsPartial };
+        return new ReplacePlan(plan, binary);
     }
 
     /// <summary>Returns null for a value that stays as it is.</summary>

@@ -29,7 +29,8 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
     public async Task<BulkPlan> PlanAsync(RunMark run, IChangeLogService log, CallContext call)
     {
         ChangesQuery since = new(default, PageSize) { FromRevision = run.Revision + 1 };
-        List<RecordedChange> changes = await ListAsync(since with { Origin = new OriginFilter(Client: run.Word) }, log, call);
+        (List<RecordedChange> changes, bool hasHidden) =
+            await ListAsync(since with { Origin = new OriginFilter(Client: run.Word), DetectsHiddenChanges = true }, log, call);
         if (changes is not [.., { Origin: { } first }])
         {
             throw new EtcdException(StatusCode.NotFound, "The history has no change of this run that you may read.");
@@ -43,11 +44,12 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
         if (run.Kind == RunKind.Copy)
         {
             HashSet<string> names = [.. changes.Select(LastPartOf)];
-            deletions = await ListAsync(since with { Kind = ChangeKind.Deleted }, log, call, deletion => names.Contains(LastPartOf(deletion)));
+            (deletions, _) = await ListAsync(since with { Kind = ChangeKind.Deleted }, log, call, deletion => names.Contains(LastPartOf(deletion)));
         }
 
         return await PlanAsync(run.Revision, run.Kind, changes, deletions, call) with
         {
+            HasHiddenKeys = hasHidden,
             UndoneChange = first,
             UndoneRevision = changes[0].Place.Revision,
             Action = new RunAction { UndoRun = run.ToString() },
@@ -64,14 +66,16 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
     public async Task<BulkPlan> PlanAsync(byte[] prefix, long revision, IChangeLogService log, CallContext call)
     {
         ChangesQuery query = new(default, PageSize) { FromRevision = revision, ToRevision = revision };
-        List<RecordedChange> changes = await ListAsync(query with { Prefix = prefix }, log, call);
+        (List<RecordedChange> changes, _) = await ListAsync(query with { Prefix = prefix }, log, call);
 
         // The transaction may have moved a value here from outside the prefix, where the undo does not reach.
-        List<RecordedChange> deletions = prefix.Length == 0 ? [] : await ListAsync(query with { Kind = ChangeKind.Deleted }, log, call);
+        (List<RecordedChange> deletions, bool hasHidden) =
+            await ListAsync(query with { Kind = ChangeKind.Deleted, DetectsHiddenChanges = true }, log, call);
         deletions.RemoveAll(deletion => deletion.Key.Span.StartsWith(prefix));
         return await PlanAsync(Math.Max(1, revision - 1), kind: null, changes, deletions, call) with
         {
             Kind = RunKind.Restore,
+            HasHiddenKeys = hasHidden,
             UndoneChange = changes.FirstOrDefault()?.Origin,
             Action = new RunAction { UndoChange = RunIntents.At(prefix, revision) },
         };
@@ -81,10 +85,11 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
 
     private static string LastPartOf(RecordedChange change) => KeyText.Format(change.Key.Span[(change.Key.Span.LastIndexOf((byte)'/') + 1)..]);
 
-    private async Task<List<RecordedChange>> ListAsync(
+    private async Task<(List<RecordedChange> Changes, bool HasHidden)> ListAsync(
         ChangesQuery query, IChangeLogService log, CallContext call, Func<RecordedChange, bool>? isWanted = null)
     {
         List<RecordedChange> changes = [];
+        bool hasHidden = false;
         do
         {
             ChangeListPage page = await log.ListAsync(query, call);
@@ -101,11 +106,12 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
                     $"This undo would have to read more than {Units.Count(MostChanges)} changes. Restore its folders one by one.");
             }
 
-            query = query with { Before = page.Next };
+            hasHidden |= page.HasHiddenChanges;
+            query = query with { Before = page.Next, DetectsHiddenChanges = false };
         }
         while (query.Before is not null);
 
-        return changes;
+        return (changes, hasHidden);
     }
 
     /// <param name="revision">The revision whose values come back.</param>

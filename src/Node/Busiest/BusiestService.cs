@@ -30,7 +30,9 @@ internal sealed class BusiestService(WriteHistory history, StateReader reader, A
     {
         AuthState state = auth.State;
         string? kubernetesRoot = KubernetesKey.Roots.FirstOrDefault(root => Exists(KubernetesKey.MarkerOf(root)));
-        return ReportBuilder.Build(history.Read(query.Period), query, kubernetesRoot, MayRead);
+        ByteString firstKey = query.Prefix.IsEmpty ? ByteString.CopyFrom(0) : ByteString.CopyFrom(query.Prefix.Span);
+        bool isPartial = state.CheckRead(caller, firstKey, ByteString.CopyFrom(KeyRange.EndOfPrefix(query.Prefix.Span))) is not null;
+        return ReportBuilder.Build(history.Read(query.Period), query, kubernetesRoot, MayRead) with { IsPartial = isPartial };
 
         bool MayRead(ByteString key, bool isPrefix) =>
             state.CheckRead(caller, key, isPrefix ? ByteString.CopyFrom(KeyRange.EndOfPrefix(key.Span)) : ByteString.Empty) is null;

@@ -97,7 +97,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         };
         RestoreResult result = await RestoreDirectory.FillAsync(
             RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(request, target, cancellation));
-        await remarks.WriteLineAsync(RestoreText.DescribeState(result));
+        await remarks.WriteLineAsync(RestoreText.DescribeState(result, request.At));
         return opened!;
 
         RestoredState Prepare(RestoredState state, long bytes)

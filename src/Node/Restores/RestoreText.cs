@@ -17,7 +17,7 @@ internal static class RestoreText
         [
             $"Restored {result.Description} to {node.Storage.DataDir}: revision {result.Record.StartRevision}, "
                 + $"{result.LeaseCount} leases, cluster {result.Record.ClusterId:x} of {members}.",
-            DescribeState(result),
+            DescribeState(result, options.At),
         ];
         if (result.OwnerRemark is { } remark)
         {
@@ -52,8 +52,10 @@ internal static class RestoreText
         return CommandText.Of([.. SourceWordsOf(request, source, options), .. file, .. options.MemberFlags, .. target]);
     }
 
-    public static string DescribeState(RestoreResult result) => $"It has {PlaceText.CountOf(result.KeyCount, "key")}"
-        + (result.TimeMs == 0 ? ". The backup does not show its time." : $", as of {BackupPosition.TextOf(result.TimeMs)}.");
+    /// <param name="wanted">A time is repeated in UTC, so that a wrong day or time zone shows.</param>
+    public static string DescribeState(RestoreResult result, RestoreMoment? wanted) => $"It has {PlaceText.CountOf(result.KeyCount, "key")}"
+        + (result.TimeMs == 0 ? ". The backup does not show its time." : $", as of {BackupPosition.TextOf(result.TimeMs)}.")
+        + (wanted is { TimeMs: not null } ? $" --at was read as {wanted}." : "");
 
     private static string[] SourceWordsOf(RestoreRequest request, string source, SnapshotOptions options)
     {

@@ -138,7 +138,7 @@ internal static class SnapshotCommand
         using IDiskFile file = scratch.Create();
         RestoreResult result = await MomentExport.WriteAsync(restorer, options.Request, scratch, file);
         string saved = await DownloadAsync(result.Description, Read(file).ToAsyncEnumerable(), path, options, requireComplete: static _ => { });
-        return $"{saved} {RestoreText.DescribeState(result)}";
+        return $"{saved} {RestoreText.DescribeState(result, options.At)}";
     }
 
     private static IEnumerable<ReadOnlyMemory<byte>> Read(IDiskFile file)

@@ -82,6 +82,9 @@ public sealed record BusiestQuery(BusiestPeriod Period = BusiestPeriod.Minute, B
 /// </param>
 public sealed record BusiestReport(TimeSpan Duration, bool IsEstimated, WriteLoad Total)
 {
+    /// <summary>Whether the caller may not read all keys below the prefix. Only writes to the readable ones are counted.</summary>
+    public bool IsPartial { get; init; }
+
     public IReadOnlyList<BusyKey> Keys { get; init; } = [];
 
     /// <summary>The folders below the prefix. Levels with only one folder are skipped.</summary>

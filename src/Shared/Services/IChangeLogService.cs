@@ -62,6 +62,9 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
 
     /// <summary><see cref="ChangeListPage.Next"/> of the previous page; null for the newest changes.</summary>
     public ChangePlace? Before { get; init; }
+
+    /// <summary>Whether to set <see cref="ChangeListPage.HasHiddenChanges"/>, which may take a second pass. Only without a prefix.</summary>
+    public bool DetectsHiddenChanges { get; init; }
 }
 
 /// <summary>A page of changes.</summary>
@@ -70,7 +73,20 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
 /// <param name="CompactRevision">The compacted revision. Of earlier changes, only the last change of each key that existed at that revision is kept. 0 if nothing was
 /// compacted.</param>
 /// <param name="Revision">The current revision of the store.</param>
-public sealed record ChangeListPage(IReadOnlyList<RecordedChange> Changes, ChangePlace? Next, long CompactRevision, long Revision);
+public sealed record ChangeListPage(IReadOnlyList<RecordedChange> Changes, ChangePlace? Next, long CompactRevision, long Revision)
+{
+    /// <summary>Whether the caller may read only some of the keys below the prefix.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>Whether a compaction may have removed changes from the queried range of revisions and times, on any of its pages.</summary>
+    public bool ReachesCompacted { get; init; }
+
+    /// <summary>
+    /// For a partial list: whether its revisions and its origin have also changed a key that the caller may not read. The other filters
+    /// do not apply to it, so that it cannot be used to guess a name.
+    /// </summary>
+    public bool HasHiddenChanges { get; init; }
+}
 
 /// <summary>Position of a change in the history.</summary>
 /// <param name="Revision">Revision of the transaction.</param>

@@ -75,7 +75,11 @@ public sealed record FolderEntry(byte[] Name, bool IsFolder, long KeyCount, bool
 /// <param name="Entries">The entries, in key order.</param>
 /// <param name="NextCursor">The cursor for the next page; null on the last page.</param>
 /// <param name="Revision">The revision that the page shows.</param>
-public sealed record FolderPage(IReadOnlyList<FolderEntry> Entries, byte[]? NextCursor, long Revision);
+public sealed record FolderPage(IReadOnlyList<FolderEntry> Entries, byte[]? NextCursor, long Revision)
+{
+    /// <summary>Whether the caller may read only some of the keys below the prefix.</summary>
+    public bool IsPartial { get; init; }
+}
 
 /// <summary>Selects the keys whose values are previewed.</summary>
 /// <param name="Keys">At most <see cref="MaxKeys"/>, in key order. The caller must be allowed to read each of them.</param>
@@ -224,6 +228,9 @@ public sealed record FindQuery(ReadOnlyMemory<byte> Prefix, string Text, int Lim
 
     /// <summary>Excerpts have signs for the white space at the ends of a value.</summary>
     public bool ShowsEdgeSpaces { get; init; }
+
+    /// <summary>Whether a caller who may read no key below the prefix is refused. Otherwise that caller finds nothing.</summary>
+    public bool NeedsPermission { get; init; }
 }
 
 /// <summary>Returns the text from which the excerpt of a value is taken; null for the value itself. Called on any thread, and must not throw.</summary>
@@ -233,7 +240,11 @@ public delegate byte[]? ExcerptSource(ReadOnlySpan<byte> key, ReadOnlySpan<byte>
 /// <param name="Hits">New results since the last progress: first matching keys, then matching values, each in key order.</param>
 /// <param name="SearchedKeys">Number of keys searched so far.</param>
 /// <param name="Revision">The revision that is searched. It does not change during the search.</param>
-public sealed record FindProgress(IReadOnlyList<FindHit> Hits, long SearchedKeys, long Revision);
+public sealed record FindProgress(IReadOnlyList<FindHit> Hits, long SearchedKeys, long Revision)
+{
+    /// <summary>Whether the caller may not read all keys below the prefix. Only the readable ones are searched.</summary>
+    public bool IsPartial { get; init; }
+}
 
 /// <summary>A search result.</summary>
 /// <param name="ModRevision">Revision of its last change.</param>

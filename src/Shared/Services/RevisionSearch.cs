@@ -8,7 +8,7 @@ namespace WebEtcd.Shared.Services;
 public static class RevisionSearch
 {
     // The clocks of users and server may differ slightly.
-    private static readonly TimeSpan MaxClockDifference = TimeSpan.FromMinutes(1);
+    internal static readonly TimeSpan MaxClockDifference = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// Returns the entered revision, or the last revision at the entered time. An entered revision is not checked: it may be compacted or in the future.
@@ -61,5 +61,5 @@ public static class RevisionSearch
         return new EtcdException(StatusCode.NotFound, $"The revision at {format(time)} is unknown: {explanation}. Enter a revision instead.");
     }
 
-    private static string FormatUtc(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+    internal static string FormatUtc(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 }

@@ -14,6 +14,7 @@ public static partial class TimeText
         "enter how long ago (90s, 5m, 1h30m, 2d), a time today (14:00) or a date (2030-01-31, 2030-01-31 14:00 UTC, 2030-01-31T14:00:00Z)";
 
     private const string Units = "smhdw";
+    private const int MaxYearsToLeapDay = 8;
     private static readonly long[] SecondsOfUnit = [1, 60, 3600, 86400, 604800];
     private static readonly string[] TimesOfDay = ["H:mm", "H:mm:ss", "H:mm:ss.FFFFFFF"];
     private static readonly string[] Dates = ["yyyy-MM-dd", "d MMM yyyy", "d MMMM yyyy"];
@@ -38,7 +39,41 @@ public static partial class TimeText
     }
 
     /// <summary>Says what to enter in place of a text that <see cref="TryParse"/> has refused.</summary>
-    public static string Advise(string text, DateTimeOffset now) => ExplainAmbiguity(text, now, zone: null) ?? Forms;
+    public static string Advise(string text, DateTimeOffset now, TimeZoneInfo? zone = null) =>
+        ExplainAmbiguity(text, now, zone) ?? ExplainUnknownZone(text) ?? Forms;
+
+    /// <summary>Asks for an offset if a time names a zone like <c>Asia/Seoul</c> that this machine lacks; null for any other text.</summary>
+    public static string? ExplainUnknownZone(string text)
+    {
+        string name = DateAndTime().Match(text.Trim()).Groups["zone"].Value;
+        return name.Contains('/', StringComparison.Ordinal) && ZoneName().IsMatch(name) && FindZone(name) is null
+            ? $"the time zone {name} is misspelled or not installed, so enter its offset instead, such as +01:00"
+            : null;
+    }
+
+    /// <summary>
+    /// Returns the end of a period. An end without a day or a year usually means its last occurrence. If that is before the start, it means
+    /// its first occurrence from the start on. Any other end stays as it is, also before the start.
+    /// </summary>
+    /// <param name="end">The moment that <see cref="TryParse"/> has found for the text, with its offset.</param>
+    /// <param name="start">Null for a period without a start time.</param>
+    /// <param name="zone">The time zone for input without one; null for the offset of <paramref name="end"/>.</param>
+    public static DateTimeOffset ResolveEnd(string text, DateTimeOffset end, DateTimeOffset? start, TimeZoneInfo? zone = null)
+    {
+        if (start is not { } first || end >= first || IsAge(text) || first.Year >= DateTimeOffset.MaxValue.Year - MaxYearsToLeapDay)
+        {
+            return end;
+        }
+
+        // Reads the text as at later moments. Half days skip no occurrence, also where the clocks change.
+        IEnumerable<DateTimeOffset> halfDays = Enumerable.Range(0, 4).Select(count => first.AddHours(12 * count));
+        IEnumerable<DateTimeOffset> years = Enumerable.Range(1, MaxYearsToLeapDay).Select(first.AddYears);
+        return halfDays.Concat(years)
+            .SelectMany(later => FindMoments(text, zone is null ? later.ToOffset(end.Offset) : TimeZoneInfo.ConvertTime(later, zone), zone))
+            .Where(moment => moment >= first)
+            .DefaultIfEmpty(end)
+            .Min();
+    }
 
     /// <summary>Names both moments of a local time that occurs twice; null for any other text.</summary>
     public static string? ExplainAmbiguity(string text, DateTimeOffset now, TimeZoneInfo? zone)

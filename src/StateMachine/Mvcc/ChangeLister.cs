@@ -15,6 +15,9 @@ internal sealed class ChangeLister(MvccStore store)
 
     private const int MaxLimit = ChangesQuery.MaxLimit;
 
+    /// <summary>A new store is at revision 1.</summary>
+    private const long FirstWrittenRevision = 2;
+
     /// <param name="readable">The keys below the prefix that the user may read; null for all.</param>
     public ChangeListPage List(ChangesQuery query, IntervalSet? readable = null)
     {
@@ -36,7 +39,43 @@ internal sealed class ChangeLister(MvccStore store)
 
         List<FoundChange> found = selector.Finish();
         ChangePlace? next = found.Count > query.Limit ? found[query.Limit - 1].Place : null;
-        return new ChangeListPage(Describe(found.Take(query.Limit), query.Origin), next, compacted, current);
+        return new ChangeListPage(Describe(found.Take(query.Limit), query.Origin), next, compacted, current)
+        {
+            IsPartial = readable is not null,
+            ReachesCompacted = ReachesCompacted(query, compacted),
+            HasHiddenChanges = query is { DetectsHiddenChanges: true, Prefix.IsEmpty: true } && readable is not null && HasChangesOutside(readable, query),
+        };
+    }
+
+    /// <summary>A compaction also drops the times of revisions, so only a known earlier revision proves where a period begins.</summary>
+    private bool ReachesCompacted(ChangesQuery query, long compacted)
+    {
+        long first = Math.Max(FirstWrittenRevision, query.FromRevision);
+        if (first < compacted && query.SinceMs is { } since)
+        {
+            first = Math.Max(first, store.Origins.RevisionAt(since - 1) + 1);
+        }
+
+        return first < compacted;
+    }
+
+    private bool HasChangesOutside(IntervalSet readable, ChangesQuery query)
+    {
+        var hidden = new IntervalSet();
+        ReadOnlyMemory<byte>? start = ReadOnlyMemory<byte>.Empty;
+        foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in readable.Intervals)
+        {
+            hidden.Add(start!.Value, begin);
+            start = end;
+        }
+
+        if (start is { } rest)
+        {
+            hidden.AddOpen(rest);
+        }
+
+        var anyKey = new ChangesQuery(default, 1) { FromRevision = query.FromRevision, ToRevision = query.ToRevision, Origin = query.Origin };
+        return List(anyKey, hidden).Changes.Count > 0;
     }
 
     private static ReadOnlyMemory<byte>? EarlierEnd(ReadOnlyMemory<byte>? end, ReadOnlyMemory<byte> endKey) =>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Tests.Values;
@@ -5,6 +6,34 @@ namespace WebEtcd.Shared.Tests.Values;
 public sealed class TimeTextTests
 {
     private static readonly DateTimeOffset Now = new(2030, 1, 31, 9, 30, 0, TimeSpan.FromHours(2));
+
+    [Theory]
+    [InlineData("08:00", "18:00", "2030-01-31T18:00:00+02:00")]
+    [InlineData("08:00", "16:00 UTC", "2030-01-31T18:00:00+02:00")]
+    [InlineData("1h", "08:00", "2030-02-01T08:00:00+02:00")]
+    [InlineData("23:00", "10:00", "2030-01-31T10:00:00+02:00")]
+    [InlineData("1 Jan", "28 Feb", "2030-02-28T00:00:00+02:00")]
+    [InlineData("31 Dec", "1 Feb 14:00", "2030-02-01T14:00:00+02:00")]
+    [InlineData("2035-06-01", "1 Jan", "2036-01-01T00:00:00+02:00")]
+    [InlineData("22:00", "06:00", "2030-01-31T06:00:00+02:00")]
+    [InlineData("10:00", "18:00", "2030-01-30T18:00:00+02:00")]
+    [InlineData("3d", "09:00", "2030-01-31T09:00:00+02:00")]
+    [InlineData("20 Dec", "31 Dec", "2029-12-31T00:00:00+02:00")]
+    [InlineData("08:00", "08:00", "2030-01-31T08:00:00+02:00")]
+    [InlineData("1h", "2h", "2030-01-31T07:30:00+02:00")]
+    [InlineData("08:00", "2030-01-30 18:00", "2030-01-30T18:00:00+02:00")]
+    [InlineData("9999-12-31", "08:00", "2030-01-31T08:00:00+02:00")]
+    public void An_end_without_a_day_or_year_moves_only_from_before_the_start(string start, string end, string expected)
+    {
+        Assert.True(TimeText.TryParse(start, Now, out DateTimeOffset first));
+        Assert.True(TimeText.TryParse(end, Now, out DateTimeOffset usual));
+
+        Assert.Equal(DateTimeOffset.Parse(expected, CultureInfo.InvariantCulture), TimeText.ResolveEnd(end, usual, first));
+    }
+
+    [Fact]
+    public void A_zone_that_is_not_installed_is_named() =>
+        Assert.Contains("Mars/Olympus is misspelled or not installed", TimeText.Advise("04:00 Mars/Olympus", Now), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("90s", "2030-01-31T09:28:30+02:00")]

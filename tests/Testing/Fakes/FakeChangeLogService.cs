@@ -44,7 +44,12 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
                 .Where(change => change.Key.Span.StartsWith(query.Prefix.Span) && change.Key.Span.IndexOf(query.Contains.Span) >= 0 && Fits(change, query))
                 .OrderByDescending(change => change.Place)];
             RecordedChange[] page = [.. all.Take(query.Limit)];
-            return ValueTask.FromResult(new ChangeListPage(page, all.Length > page.Length ? page[^1].Place : null, store.CompactRevision, store.Revision));
+            long firstOfPeriod = query.SinceMs is { } since ? (long)Math.Ceiling((since - Begin.ToUnixTimeMilliseconds()) / 60_000.0) : 0;
+            ChangePlace? next = all.Length > page.Length ? page[^1].Place : null;
+            return ValueTask.FromResult(new ChangeListPage(page, next, store.CompactRevision, store.Revision)
+            {
+                ReachesCompacted = Math.Max(Math.Max(2, firstOfPeriod), query.FromRevision) < store.CompactRevision,
+            });
         }
     }
 

@@ -30,6 +30,9 @@ internal sealed record ChangeFilter(
     public static readonly ChangeFilter Address =
         new("address", "changes from this client or network", a => a.Address, (a, v) => a with { Address = v });
 
+    public static readonly ChangeFilter Until =
+        new("until", "up to an age, a time or a revision", a => a.Until, (a, v) => a with { Until = v }) { IsTime = true };
+
     public static readonly IReadOnlyList<ChangeFilter> All =
     [
         Contains,
@@ -37,7 +40,7 @@ internal sealed record ChangeFilter(
         Key,
         End,
         new("since", "from an age, a time or a revision on", a => a.Since, (a, v) => a with { Since = v }) { IsTime = true },
-        new("until", "up to an age, a time or a revision", a => a.Until, (a, v) => a with { Until = v }) { IsTime = true },
+        Until,
         User,
         new("note", "changes with this text in their note", a => a.Note, (a, v) => a with { Note = v }),
         new("type", "changes of this kind", a => a.Kind, (a, v) => a with { Kind = v })

@@ -22,7 +22,7 @@ internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
         from filter in ChangeFilter.All
         let value = filter.Read(address)
         where value.Length > 0
-        select new SearchTerm(filter, filter.IsTime ? zone.ToInput(value, now) : value);
+        select new SearchTerm(filter, filter.IsTime ? zone.ToInput(value, now, StartFor(filter, address)) : value);
 
     /// <summary>Sets the filters of a text in an address. Returns null with a problem for an invalid text.</summary>
     public ChangesAddress? Apply(string text, ChangesAddress address, out string? problem)
@@ -34,9 +34,11 @@ internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
             return null;
         }
 
-        foreach ((ChangeFilter filter, string value) in terms.Select(typed => typed.Term))
+        // The end comes last, because its day can depend on the start.
+        foreach ((ChangeFilter filter, string value) in terms.Select(typed => typed.Term).OrderBy(term => term.Filter == ChangeFilter.Until))
         {
-            address = filter.Write(address, filter.IsTime ? zone.ToAddress(value, now) : ChoiceOf(filter, value) ?? value);
+            string start = StartFor(filter, address);
+            address = filter.Write(address, filter.IsTime ? zone.ToAddress(value, now, start) : ChoiceOf(filter, value) ?? value);
         }
 
         return address.ToQuery(1, now, out problem) is null ? null : address;
@@ -120,6 +122,8 @@ internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
             ? $"{filter.Word}: takes one value, but here are “{value}” and “{second.Term.Value}”."
             : null;
     }
+
+    private static string StartFor(ChangeFilter filter, ChangesAddress address) => filter == ChangeFilter.Until ? address.Since : "";
 
     private static string? ChoiceOf(ChangeFilter filter, string value) =>
         filter.Choices.FirstOrDefault(choice => choice.Equals(value, StringComparison.OrdinalIgnoreCase));

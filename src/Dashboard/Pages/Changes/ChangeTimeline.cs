@@ -26,6 +26,18 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
 
     public long CompactRevision { get; private set; }
 
+    /// <inheritdoc cref="ChangeListPage.ReachesCompacted"/>
+    public bool ReachesCompacted => _page is { ReachesCompacted: true };
+
+    /// <inheritdoc cref="ChangeListPage.IsPartial"/>
+    public bool IsPartial => _page is { IsPartial: true };
+
+    /// <summary>Why the bounds of the list can match no change; null if they can.</summary>
+    public string? EmptyRange { get; private set; }
+
+    /// <summary>The time zone of the times in <see cref="EmptyRange"/>.</summary>
+    public LocalTime Zone { get; init; } = LocalTime.Utc;
+
     /// <summary>What the rows show of the values. Has no entry for a change whose values were not read.</summary>
     public IReadOnlyDictionary<ChangePlace, ChangeDetail> Details { get; private set; } = new Dictionary<ChangePlace, ChangeDetail>();
 
@@ -127,6 +139,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
 
             (NewChanges, Waiting) = (_page is null ? 0 : page.Changes.Count(change => change.Place.Revision > Revision), 0);
             (_page, Next, CompactRevision) = (page, page.Next, page.CompactRevision);
+            EmptyRange = changes.ExplainEmptyRange(query, page, time.GetUtcNow(), moment => Zone.Format(moment, "yyyy-MM-dd HH:mm:ss"));
             StartsAtOpenChange = startsAtOpenChange;
             IsOpenChangeMissing = address.Open is not null && open is null;
             Groups = rows.Group(page.Changes);

@@ -1,6 +1,7 @@
 using WebEtcd.Logic.Repeats;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
@@ -10,7 +11,7 @@ using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>The keys, folders and clients that write most, as on the Busiest page.</summary>
-internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser) : IRestRoutes
+internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser, NameHints hints) : IRestRoutes
 {
     private const string OnlyPrefix = "Counts only keys with this prefix.";
 
@@ -43,7 +44,10 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
         BusiestQuery query = QueryOf(call);
         BusiestReport report = await busiest.ReadAsync(query, call.Context);
         List<Repeat?> repeats = await ReadRepeatsAsync(report, call.Context);
-        await JsonResponse.WriteAsync(call.Http, new BusiestBody(query.Order, report, repeats));
+        string? hint = report.IsPartial ? ChangeListGaps.OnlyReadableKeys
+            : report.Keys.Count == 0 ? await hints.ExplainMissingAsync(call.Key, isPrefix: true, call.Context)
+            : null;
+        await JsonResponse.WriteAsync(call.Http, new BusiestBody(query.Order, report, repeats, hint));
     }
 
     private static BusiestQuery QueryOf(RestCall call)

@@ -17,6 +17,7 @@ internal sealed class ChangeRoutes(
     IKeyValueService keys,
     KeyWatcher watcher,
     RevisionParameter revisions,
+    NameHints hints,
     TimeProvider time) : IRestRoutes
 {
     public static void Map(RouteGroupBuilder api)
@@ -37,7 +38,7 @@ internal sealed class ChangeRoutes(
                 key,
                 Prefix,
                 Text("since", "Earliest time: 1h30m ago, 14:00, or 2030-01-31T14:00. UTC unless a zone is given.", "1h"),
-                Text("until", "Latest time."),
+                Text("until", "Latest time. Without a day or a year, it is never before the start."),
                 Text("from", "The first revision, or a time, which means the revision at that time."),
                 Text("to", "The last revision, or a time."),
                 Text("user", "The user who made the change."),
@@ -51,7 +52,8 @@ internal sealed class ChangeRoutes(
                 Flag("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
                 Number("timeout", "With 'follow': " + StreamTimeout),
                 Text("note", "Part of the change's note, ignoring case."))
-            .WithResponse<ChangeListBody>("The changes, with 'next' if more pages follow.");
+            .WithResponse<ChangeListBody>(
+                "The changes, with 'next' if more pages follow. 'emptyRange', 'compactRevision', 'partial' and 'hint' say what is left out.");
 
     private async Task HandleAsync(RestCall call)
     {
@@ -65,7 +67,23 @@ internal sealed class ChangeRoutes(
 
         ChangeListPage page = await changes.ListAsync(query, call.Context);
         string? next = page.Next is { } place ? ChangeParameters.TextOf(place) : null;
-        await JsonResponse.WriteAsync(call.Http, new ChangeListBody(page.Revision, page.Changes.Select(static change => new ChangeBody(change)), next));
+        string? emptyRange = changes.ExplainEmptyRange(query, page, time.GetUtcNow());
+        bool isCompacted = page.ReachesCompacted && emptyRange is null;
+
+        // A poller that is up to date gets no hint about names, which would cost further reads each time.
+        bool mayBeMisspelled = page.Changes.Count == 0 && query.Before is null && query.FromRevision <= page.Revision;
+        ChangeListBody answer = new(page.Revision, page.Changes.Select(static change => new ChangeBody(change)), next)
+        {
+            EmptyRange = emptyRange is null ? null : true,
+            CompactRevision = isCompacted ? page.CompactRevision : null,
+            Partial = page.IsPartial ? true : null,
+            Hint = NameHints.Join(
+                emptyRange,
+                isCompacted ? ChangeListGaps.ExplainCompaction(page.CompactRevision) : null,
+                page.IsPartial ? ChangeListGaps.OnlyReadableKeys : null,
+                mayBeMisspelled ? await hints.ExplainMissingAsync(call.Key, call.IsPrefix, call.Context) : null),
+        };
+        await JsonResponse.WriteAsync(call.Http, answer);
     }
 
     private async Task FollowAsync(RestCall call, ChangesQuery query)
@@ -117,14 +135,26 @@ internal static class ChangeParameters
     public static async ValueTask<ChangesQuery> ParseQueryAsync(RestCall call, RevisionParameter revisions, DateTimeOffset now)
     {
         QueryParameters query = call.Query;
+        DateTimeOffset? since = TimeOf(query, "since", now);
+        DateTimeOffset? start = ((DateTimeOffset?[])[since, TimeOrNull(query.GetText("from"), now)]).Max();
+
+        // Such an end is often in the future, where it has no revision yet.
+        DateTimeOffset? movedTo = FindMovedEnd(query.GetText("to"), start, now);
+        DateTimeOffset? until = FindMovedEnd(query.GetText("until"), start, now) ?? TimeOf(query, "until", now);
+        if (movedTo is null && TimeOrNull(query.GetText("to"), now) is { } end && end < start)
+        {
+            // Without a write between them, both times mean the same revision, and the range would not look reversed.
+            (since, until) = (start, end);
+        }
+
         return new ChangesQuery(call.Key, (int)(query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit))
         {
             IsSingleKey = !call.IsPrefix,
             Contains = query.GetBytes("contains") ?? [],
             FromRevision = await revisions.ReadStartAsync(call, "from") ?? 0,
-            ToRevision = await revisions.ReadAsync(call, "to") ?? 0,
-            SinceMs = TimeOf(query, "since", now)?.ToUnixTimeMilliseconds(),
-            UntilMs = TimeOf(query, "until", now)?.ToUnixTimeMilliseconds(),
+            ToRevision = movedTo is null ? await revisions.ReadAsync(call, "to") ?? 0 : 0,
+            SinceMs = since?.ToUnixTimeMilliseconds(),
+            UntilMs = ((DateTimeOffset?[])[until, movedTo]).Min()?.ToUnixTimeMilliseconds(),
             Origin = new OriginFilter(
                 query.GetText("user"), query.GetText("address"), ParseWord(query, "way", ChangeWords.WayOf, ChangeWords.OfWays), query.GetText("client"))
             {
@@ -146,6 +176,13 @@ internal static class ChangeParameters
                 ? new ChangePlace(revision, ordinal)
                 : throw new ProblemException(400, "bad_cursor", $"'{cursor}' is not a cursor. Send 'next' of the previous page unchanged.");
     }
+
+    /// <summary>Returns null unless the text is a time that <see cref="TimeText.ResolveEnd"/> moves behind the start.</summary>
+    private static DateTimeOffset? FindMovedEnd(string? text, DateTimeOffset? start, DateTimeOffset now) =>
+        TimeOrNull(text, now) is { } usual && TimeText.ResolveEnd(text!, usual, start) is var end && end != usual ? end : null;
+
+    private static DateTimeOffset? TimeOrNull(string? text, DateTimeOffset now) =>
+        text is not null && TimeText.TryParse(text, now, out DateTimeOffset time) ? time : null;
 
     private static DateTimeOffset? TimeOf(QueryParameters query, string name, DateTimeOffset now) => query.GetText(name) switch
     {

@@ -64,7 +64,7 @@ internal sealed class LimitRoutes(ILimitService limits) : IRestRoutes
 
         byte[] folder = KeyFolder.Of(call.Key);
         LimitStatus status = all.FirstOrDefault(status => status.Limit.Folder.Span.SequenceEqual(folder))
-            ?? throw new EtcdException(LimitErrors.NotFound);
+            ?? throw new EtcdException(LimitErrors.NotFound with { Detail = "The folder has no limit, or you may not read all of its keys." });
         await JsonResponse.WriteAsync(call.Http, new LimitBody(status));
     }
 

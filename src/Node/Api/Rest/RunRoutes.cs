@@ -3,6 +3,7 @@ using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
@@ -90,7 +91,7 @@ internal sealed class RunRoutes(
     private static RouteHandlerBuilder MapAction(RouteGroupBuilder api, string path) =>
         api.MapPost(path, (RunRoutes routes, RestCall call) => routes.ActAsync(call))
             .WithParameters(Id, DryRun, Note)
-            .WithResponse<RunResultBody>("The keys, each with its action." + ReadAndWritten);
+            .WithResponse<RunResultBody>("The keys, each with its action. 'partial' says that keys stay as they are." + ReadAndWritten);
 
     private async Task ListAsync(RestCall call)
     {
@@ -127,7 +128,16 @@ internal sealed class RunRoutes(
         HashSet<byte[]> skipped = [.. run?.SkippedKeys ?? []];
         IEnumerable<RestoredKeyBody> listed = plan.Keys.Where(key => key.Change != PlannedChange.Unchanged || plan.Removes)
             .Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key.Key) ? "skipped" : WordOf(key.Change)));
-        RunResultBody answer = new(isDryRun, plan.Revision, run?.Progress.Done ?? 0, skipped.Count, listed);
+        int unwritten = plan.LeftCount + skipped.Count;
+        string? hint = NameHints.Join(
+            plan.HasHiddenKeys ? PlanWords.HiddenKeys(plan) : null,
+            unwritten > 0 ? $"{Units.Plural(unwritten, "listed key is", "listed keys are")} left alone; 'action' gives the reason." : null);
+        RunResultBody answer = new(isDryRun, plan.Revision, run?.Progress.Done ?? 0, skipped.Count, listed)
+        {
+            Left = plan.LeftCount,
+            Partial = hint is null ? null : true,
+            Hint = hint,
+        };
         await AnswerAsync(call, answer, runs, plan, run);
     }
 

@@ -4,6 +4,7 @@ using WebEtcd.Logic.Runs;
 using WebEtcd.Logic.Search;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos.Runs;
@@ -20,6 +21,7 @@ internal sealed class SearchRoutes(
     RunService runs,
     RevisionParameter revisions,
     FileConversions conversions,
+    NameHints hints,
     RestApiOptions rest) : IRestRoutes
 {
     private const int DefaultLimit = 1000;
@@ -108,7 +110,12 @@ internal sealed class SearchRoutes(
             static all => all.Hits.Sum(static hit => (long)hit.Key.Length + BytesPerHit),
             call.Context.Cancellation);
         IEnumerable<FoundKeyBody> hits = found.Hits.Take(limit).Select(static hit => new FoundKeyBody(hit));
-        await JsonResponse.WriteAsync(call.Http, new SearchResultBody(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits));
+        SearchResultBody answer = new(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits)
+        {
+            Partial = found.IsPartial ? true : null,
+            Hint = await ExplainScopeAsync(call, found.IsPartial, hasKeys: found.SearchedKeys + found.Hits.Count > 0),
+        };
+        await JsonResponse.WriteAsync(call.Http, answer);
     }
 
     private async Task ReplaceAsync(RestCall call)
@@ -146,9 +153,24 @@ internal sealed class SearchRoutes(
         string? run = result.Written > 0 ? result.Mark?.ToString() : null;
         ReplaceResultBody answer = new(
             options.IsDryRun, result.Revision, run, result.Written, result.Skipped, broken, planned.Binary.Count, listed);
-        answer = answer with { Changes = options.IsDryRun ? WordChangeBody.Of(planned.Plan) : null };
+        answer = answer with
+        {
+            Changes = options.IsDryRun ? WordChangeBody.Of(planned.Plan) : null,
+            Searched = search.SearchedKeys,
+            Partial = search.IsPartial ? true : null,
+            Hint = await ExplainScopeAsync(call, search.IsPartial, hasKeys: search.SearchedKeys > 0),
+        };
         await JsonResponse.WriteAsync(call.Http, RunAnswerBody.Complete(answer, result.Revisions, result.Steps, result.DryPlan));
     }
+
+    /// <summary>Tells a search without a match from one that had nothing to search.</summary>
+    private async ValueTask<string?> ExplainScopeAsync(RestCall call, bool isPartial, bool hasKeys) => (isPartial, hasKeys) switch
+    {
+        (false, true) => null,
+        (true, true) => ChangeListGaps.OnlyReadableKeys,
+        (true, false) => $"No key was searched. {ChangeListGaps.OnlyReadableKeys}",
+        _ => NameHints.Join("No key was searched.", await hints.ExplainMissingAsync(KeyFolder.Of(call.Key), isPrefix: true, call.Context)),
+    };
 
     private async ValueTask<FindProgress> FindAsync(FindQuery query, CallContext context)
     {

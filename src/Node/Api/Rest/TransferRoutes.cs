@@ -110,7 +110,9 @@ internal sealed class TransferRoutes(
             ("json" or "yaml" or "yml" or "env" or "properties" or "zip") and var ending => "body." + ending,
             _ => throw QueryParameters.Invalid("format", "must be json, yaml, env, properties or zip"),
         };
-        ByteString body = await ValueBody.ReadAsync(call, conversions.MostBytes, "an import takes beside the keys of this member: import the file in parts");
+        const string Limit = "an import takes beside the keys of this member: import the file in parts. "
+            + "Binary values grow by a third in JSON and YAML, so an export with format=zip may fit";
+        ByteString body = await ValueBody.ReadAsync(call, conversions.MostBytes, Limit);
         if (body.IsEmpty)
         {
             throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");

@@ -38,8 +38,15 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
         using NameMatcher names = new(query, matcher);
         await reads.WaitForKeysAsync(context);
         ByteString start = query.Prefix.IsEmpty ? FirstKey : ByteString.CopyFrom(query.Prefix.Span);
+        var end = ByteString.CopyFrom(KeyRange.EndOfPrefix(query.Prefix.Span));
         (AuthState permissions, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> readableRanges) =
-            await authorizer.FindReadableAsync(context, start, ByteString.CopyFrom(KeyRange.EndOfPrefix(query.Prefix.Span)));
+            await authorizer.FindReadableAsync(context, start, end);
+        if (readableRanges.Count == 0 && query.NeedsPermission)
+        {
+            throw new EtcdException(EtcdErrors.PermissionDenied);
+        }
+
+        bool isPartial = readableRanges is not [var only] || only != (start, end);
         using LargeReadSlot slot = await limiter.TakeSlotAsync(context.Cancellation);
 
         // Open a range that contains no keys. While it is open, no compaction deletes records of this revision.
@@ -64,14 +71,14 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
 
                 if (reports.ShouldReport(collector.HasHits))
                 {
-                    yield return new FindProgress(collector.Take(), collector.Searched, revision);
+                    yield return new FindProgress(collector.Take(), collector.Searched, revision) { IsPartial = isPartial };
                 }
 
                 await pacer.PauseAsync(slot.Cancellation);
             }
         }
 
-        yield return new FindProgress(collector.Take(), collector.Searched, revision);
+        yield return new FindProgress(collector.Take(), collector.Searched, revision) { IsPartial = isPartial };
     }
 
     private static IEnumerable<bool> PassesOf(FindQuery query) => (query.InNames, query.InValues) switch

@@ -130,6 +130,24 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("changes?since=2020-01-31T12:03Z", ".notice")]
+    [InlineData("changes?until=5", ".notice")]
+    [InlineData("changes", ".changes__gap")]
+    [InlineData("changes?since=2020-01-31T12:05Z", null)]
+    public void A_list_with_rows_says_that_it_reaches_into_compacted_history(string address, string? place)
+    {
+        _context.Store.Compact(4);
+        IRenderedComponent<ChangesPage> page = Open(address);
+
+        Assert.NotEmpty(page.FindAll(".change"));
+        Assert.Equal(place is null ? 0 : 1, page.FindAll(".notice, .changes__gap").Count);
+        Assert.All(Texts(page, place ?? ".notice"), text => Assert.Contains("has been compacted", text, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("changes?since=5&until=3", "its end, revision 3, is before its start")]
+    [InlineData("changes?since=1h&until=2h", "is before its start")]
+    [InlineData("changes?since=99", "the store is at revision 6")]
     [InlineData("changes?key=/b&end=/a", "must come after its first key")]
     [InlineData("changes?key=/b&prefix=/a", "does not start with the prefix")]
     [InlineData("changes?key=/a&end=%5Cq", "escape")]

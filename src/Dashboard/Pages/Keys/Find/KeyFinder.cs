@@ -22,6 +22,9 @@ internal sealed class KeyFinder(IKeyBrowserService browser, TimeProvider time)
     /// <summary>The revision that is searched; 0 before the first result.</summary>
     public long Revision { get; private set; }
 
+    /// <inheritdoc cref="FindProgress.IsPartial"/>
+    public bool IsPartial { get; private set; }
+
     public bool IsRunning { get; private set; } = true;
 
     /// <summary>The user stopped the search.</summary>
@@ -54,7 +57,7 @@ internal sealed class KeyFinder(IKeyBrowserService browser, TimeProvider time)
             await foreach (FindProgress progress in browser.FindAsync(query, call))
             {
                 _hits.AddRange(progress.Hits);
-                (Searched, Revision) = (progress.SearchedKeys, progress.Revision);
+                (Searched, Revision, IsPartial) = (progress.SearchedKeys, progress.Revision, progress.IsPartial);
                 changed();
             }
         }

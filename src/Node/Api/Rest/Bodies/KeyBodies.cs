@@ -40,7 +40,11 @@ internal sealed record DeletedKeysBody(long Deleted, long Revision);
 
 /// <param name="Hint">For an empty list: names a similar prefix that has keys.</param>
 internal sealed record KeyListBody(
-    long Revision, long? Count, IEnumerable<FolderBody>? Folders, IEnumerable<StoredKeyBody> Keys, string? Next, string? Hint);
+    long Revision, long? Count, IEnumerable<FolderBody>? Folders, IEnumerable<StoredKeyBody> Keys, string? Next, string? Hint)
+{
+    /// <summary>True if the caller may read only some of the keys; otherwise null.</summary>
+    public bool? Partial { get; init; }
+}
 
 internal readonly struct FolderBody(FolderEntry folder)
 {
@@ -89,7 +93,20 @@ internal readonly struct WatchEventBody(Event item)
     private bool IsPut => item.Type != Event.Types.EventType.Delete;
 }
 
-internal sealed record ChangeListBody(long Revision, IEnumerable<ChangeBody> Changes, string? Next);
+internal sealed record ChangeListBody(long Revision, IEnumerable<ChangeBody> Changes, string? Next)
+{
+    /// <summary>True if the bounds can match no change; otherwise null.</summary>
+    public bool? EmptyRange { get; init; }
+
+    /// <summary>Changes before this revision may be missing; null if the range does not reach into compacted history.</summary>
+    public long? CompactRevision { get; init; }
+
+    /// <inheritdoc cref="KeyListBody.Partial"/>
+    public bool? Partial { get; init; }
+
+    /// <summary>What the list leaves out, for people; null if it is complete.</summary>
+    public string? Hint { get; init; }
+}
 
 internal readonly struct ChangeBody(RecordedChange change)
 {

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Node.Api.Rest.Bodies;
 
 /// <param name="repeats">What keeps changing in the first keys of the report.</param>
-internal readonly struct BusiestBody(BusiestOrder order, BusiestReport report, IReadOnlyList<Repeat?> repeats)
+internal readonly struct BusiestBody(BusiestOrder order, BusiestReport report, IReadOnlyList<Repeat?> repeats, string? hint)
 {
     public string By => BusiestWords.Of(order);
 
@@ -29,6 +29,11 @@ internal readonly struct BusiestBody(BusiestOrder order, BusiestReport report, I
     public IEnumerable<BusyKindBody> Kinds => report.Kinds.Select(static row => new BusyKindBody(row));
 
     public IEnumerable<BusyNamespaceBody> Namespaces => report.Namespaces.Select(static row => new BusyNamespaceBody(row));
+
+    /// <inheritdoc cref="KeyListBody.Partial"/>
+    public bool? Partial => report.IsPartial ? true : null;
+
+    public string? Hint => hint;
 }
 
 internal readonly struct BusyKeyBody(BusyKey key, Repeat? repeat)

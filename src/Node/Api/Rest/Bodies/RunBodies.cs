@@ -30,7 +30,11 @@ internal readonly struct RunBody(UnfinishedRun run)
 /// <param name="Revision">The revision that the keys were read at.</param>
 /// <param name="Keys">The keys that are not yet as they should be.</param>
 internal sealed record RunResultBody(bool DryRun, long Revision, int Written, int Skipped, IEnumerable<RestoredKeyBody> Keys)
-    : RunAnswerBody;
+    : RunAnswerBody
+{
+    /// <summary>The number of listed keys that the plan leaves alone, such as those with the action changedSince.</summary>
+    public int Left { get; init; }
+}
 
 /// <summary>What every answer to a run or to its dry run has.</summary>
 internal abstract record RunAnswerBody
@@ -48,6 +52,12 @@ internal abstract record RunAnswerBody
 
     /// <summary>Only in a dry run: the folders that it would change.</summary>
     public IEnumerable<RunFolderBody>? Folders { get; private set; }
+
+    /// <summary>True if the run does not cover all keys that the call has named; otherwise null.</summary>
+    public bool? Partial { get; init; }
+
+    /// <summary>What the run leaves out, for people; null if there is nothing to say.</summary>
+    public string? Hint { get; init; }
 
     /// <summary>Returns a copy of an answer with these members.</summary>
     public static T Complete<T>(T answer, (long First, long Last) revisions, StepForecast? steps = null, BulkPlan? dryPlan = null)

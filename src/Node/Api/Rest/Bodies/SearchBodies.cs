@@ -6,7 +6,14 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 
 /// <param name="Searched">The number of keys that were read.</param>
 /// <param name="More">The search has ended at its limit, and further keys match.</param>
-internal sealed record SearchResultBody(long Revision, long Searched, bool More, IEnumerable<FoundKeyBody> Keys);
+internal sealed record SearchResultBody(long Revision, long Searched, bool More, IEnumerable<FoundKeyBody> Keys)
+{
+    /// <inheritdoc cref="KeyListBody.Partial"/>
+    public bool? Partial { get; init; }
+
+    /// <summary>Why keys were not searched, for people; null if the folder has keys and all were searched.</summary>
+    public string? Hint { get; init; }
+}
 
 internal readonly struct FoundKeyBody(FindHit hit)
 {
@@ -35,6 +42,9 @@ internal sealed record ReplaceResultBody(
 {
     /// <summary>Each different change of a word, without secrets; null outside a dry run.</summary>
     public IEnumerable<WordChangeBody>? Changes { get; init; }
+
+    /// <summary>The number of keys that were read.</summary>
+    public long Searched { get; init; }
 }
 
 /// <param name="Values">The number of values with this change.</param>

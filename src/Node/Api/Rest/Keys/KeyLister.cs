@@ -32,7 +32,10 @@ internal sealed class KeyLister(IKeyValueService keys, IKeyBrowserService browse
             query.Delimiter is null ? null : page.Folders.Select(static folder => new FolderBody(folder)),
             page.Keys.Select(kv => new StoredKeyBody(kv, withValue: !query.KeysOnly)),
             page.Next?.ToString(),
-            isEmpty ? await hints.SuggestPrefixAsync(call.Key, call.Context) : null));
+            isEmpty ? await hints.SuggestPrefixAsync(call.Key, call.Context) : null)
+        {
+            Partial = page.IsPartial ? true : null,
+        });
     }
 }
 
@@ -47,6 +50,9 @@ internal sealed record KeyPage(long Revision, long? Count)
 
     /// <summary>The cursor of the next page; null on the last page.</summary>
     public PageCursor? Next { get; set; }
+
+    /// <inheritdoc cref="FolderPage.IsPartial"/>
+    public bool IsPartial { get; init; }
 }
 
 /// <summary>The parameters of a list.</summary>
@@ -184,7 +190,7 @@ internal sealed class FolderPages(IKeyBrowserService browser, IKeyValueService k
     {
         FolderQuery folder = new(query.Prefix, query.Delimiter!.Value, default, query.Cursor?.Key, query.Limit) { Revision = query.Revision };
         FolderPage folderPage = await browser.ListFolderAsync(folder, context);
-        KeyPage page = new(folderPage.Revision, null);
+        KeyPage page = new(folderPage.Revision, null) { IsPartial = folderPage.IsPartial };
         long bytes = 0;
         foreach (FolderEntry entry in folderPage.Entries)
         {

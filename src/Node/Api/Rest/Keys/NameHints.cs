@@ -36,6 +36,36 @@ internal sealed class NameHints(KeyValueService? keys = null, Authorizer? author
     public async ValueTask<string?> SuggestPrefixAsync(byte[] prefix, CallContext context) =>
         WithOtherStart(prefix) is { Length: > 0 } other && await ExistsAsync(other, isPrefix: true, context) ? DidYouMean(other) : null;
 
+    /// <summary>
+    /// For an answer without results: says that the key or the prefix does not exist, and what was probably meant. Returns null if it
+    /// exists, or if the caller may not know. Commands print the text too, so it has no syntax of URLs.
+    /// </summary>
+    public async ValueTask<string?> ExplainMissingAsync(byte[] name, bool isPrefix, CallContext context)
+    {
+        if (name.Length == 0 || await TryFindAsync(name, isPrefix, context) != false)
+        {
+            return null;
+        }
+
+        string missing = isPrefix ? $"No key begins with '{TextOf(name)}'." : $"There is no key '{TextOf(name)}'.";
+        if (WithOtherStart(name) is { Length: > 0 } other && await ExistsAsync(other, isPrefix, context))
+        {
+            return $"{missing} Did you mean '{TextOf(other)}', {(other[0] == '/' ? "with a" : "without the")} leading slash?";
+        }
+
+        if (!isPrefix && await ExistsAsync(KeyFolder.Of(name), isPrefix: true, context))
+        {
+            return $"{missing} '{TextOf(KeyFolder.Of(name))}' is a folder: select its keys with 'prefix'.";
+        }
+
+        return isPrefix && name is [_, .., (byte)'/'] && await ExistsAsync(name[..^1], isPrefix: false, context)
+            ? $"{missing} '{TextOf(name[..^1])}' is a key, not a folder."
+            : missing;
+    }
+
+    /// <summary>Makes the field <c>hint</c> of an answer; null without a sentence.</summary>
+    public static string? Join(params string?[] sentences) => string.Join(' ', sentences.OfType<string>()) is { Length: > 0 } text ? text : null;
+
     private async ValueTask<string?> SuggestKeyAsync(byte[] key, CallContext context)
     {
         byte[] other = WithOtherStart(key);
@@ -67,7 +97,10 @@ internal sealed class NameHints(KeyValueService? keys = null, Authorizer? author
 
     private static string TextOf(byte[] name) => Encoding.UTF8.GetString(name);
 
-    private async ValueTask<bool> ExistsAsync(byte[] name, bool isPrefix, CallContext context)
+    private async ValueTask<bool> ExistsAsync(byte[] name, bool isPrefix, CallContext context) => await TryFindAsync(name, isPrefix, context) == true;
+
+    /// <summary>Null if the keys cannot be read.</summary>
+    private async ValueTask<bool?> TryFindAsync(byte[] name, bool isPrefix, CallContext context)
     {
         RangeRequest request = new()
         {
@@ -78,11 +111,11 @@ internal sealed class NameHints(KeyValueService? keys = null, Authorizer? author
         };
         try
         {
-            return keys is not null && (await keys.RangeAsync(request, context)).Count > 0;
+            return keys is null ? null : (await keys.RangeAsync(request, context)).Count > 0;
         }
         catch (Exception error) when (error is EtcdException or OperationCanceledException)
         {
-            return false;
+            return null;
         }
     }
 
