@@ -1,3 +1,4 @@
+using System.Globalization;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Security;
@@ -42,6 +43,37 @@ public sealed class WrongClockRestoreTests : IDisposable
         await using BackedUpNode member = await StartMemberAsync();
         List<(string At, string State)> marks = await WriteAsync(member, 0, 10, -10, 0);
         Assert.Matches("(?s)Cannot tell which revision.*--at 2 .*--at 4 ", await RestoreAsync(1, marks[2].At));
+    }
+
+    [Fact]
+    public async Task A_clock_that_goes_back_inside_one_piece_is_noticed()
+    {
+        await using BackedUpNode member = await StartMemberAsync();
+        List<string> times = [];
+        foreach (int hours in (int[])[0, 5, -4, 9])
+        {
+            _time.Shift(TimeSpan.FromHours(hours));
+            await member.PutAsync("key");
+            times.Add((await member.MarkAsync()).At);
+        }
+
+        await member.StepAsync();
+        Assert.Single(Directory.GetFiles(Path.Combine(Place, ChainStore.Folder), "*_1_5_????????T*.changes"));
+        Assert.Contains("Cannot tell which revision", await RestoreAsync(1, times[1]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restore_repeats_the_time_that_it_has_understood()
+    {
+        await using BackedUpNode member = await StartMemberAsync();
+        List<(string At, string State)> marks = await WriteAsync(member, 0, 1);
+        DateTimeOffset wanted = DateTimeOffset.Parse(marks[0].At, CultureInfo.InvariantCulture).AddMinutes(30);
+
+        string output = await RestoreAsync(0, wanted.ToOffset(TimeSpan.FromHours(9)).ToString("O", CultureInfo.InvariantCulture));
+
+        string made = BackupPosition.TextOf(member.Machine.Browser.OriginOf(2)!.TimeMs);
+        string understood = BackupPosition.TextOf(wanted.ToUnixTimeMilliseconds());
+        Assert.Contains($"as of {made}. --at was read as {understood}.", output, StringComparison.Ordinal);
     }
 
     [Fact]
