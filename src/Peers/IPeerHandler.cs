@@ -25,6 +25,11 @@ internal interface IPeerHandler
     /// <param name="peerCopy">The peer's <see cref="DescribeCopy"/>.</param>
     void DirectoryRejected(ulong peerId, string peerCopy);
 
+    /// <summary>Called when this process rejects a hello, with the member that the caller has expected at this address.</summary>
+    void ReportSought(PeerIdentity member)
+    {
+    }
+
     /// <summary>How far this member's data has come, for a peer whose directory it rejects; empty if unknown. Only for messages.</summary>
     string DescribeCopy() => "";
 

@@ -22,7 +22,8 @@ public sealed class OneWayTests
         IEnumerable<string> callers = Repository.Files
             .Where(file => file.StartsWith("src/Node/", StringComparison.Ordinal) && file.EndsWith(".cs", StringComparison.Ordinal))
             .Where(file => CallsUrl(Repository.Text(file)));
-        Assert.Equal(["src/Node/Joining/JoinNetwork.cs", "src/Node/Joining/MemberProbe.cs", "src/Node/Startup/ClusterStart.cs"], callers);
+        string[] allowed = ["Joining/JoinNetwork.cs", "Joining/MemberProbe.cs", "Joining/OwnUrlProbe.cs", "Startup/ClusterStart.cs"];
+        Assert.Equal(allowed.Select(file => "src/Node/" + file), callers);
 
         static bool CallsUrl(string code) =>
             code.Contains(".CallUrlAsync", StringComparison.Ordinal) || code.Contains(".CallAddressAsync", StringComparison.Ordinal);

@@ -39,8 +39,16 @@ public static class ClientPortExtensions
             foreach (EndPoint endpoint in endpoints)
             {
                 var listener = new ClientPortListener(endpoint, options, slots, time, logger);
-                kestrel.Listen(new ClientPortEndPoint(listener, ClientProtocol.Http1), listenOptions => ConfigureEndpoint(listenOptions, HttpProtocols.Http1));
-                kestrel.Listen(new ClientPortEndPoint(listener, ClientProtocol.Http2), listenOptions => ConfigureHttp2(listenOptions, options));
+                kestrel.Listen(new ClientPortEndPoint(listener, ClientProtocol.Http1), listenOptions =>
+                {
+                    options.ConfigurePlainAddress?.Invoke(endpoint, listenOptions);
+                    ConfigureEndpoint(listenOptions, HttpProtocols.Http1);
+                });
+                kestrel.Listen(new ClientPortEndPoint(listener, ClientProtocol.Http2), listenOptions =>
+                {
+                    options.ConfigurePlainAddress?.Invoke(endpoint, listenOptions);
+                    ConfigureHttp2(listenOptions, options);
+                });
             }
         });
     }

@@ -1,3 +1,5 @@
+using System.Net;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
 
@@ -69,6 +71,9 @@ public sealed class ClientPortOptions
 
     /// <summary>Holds no receive buffer (4 KiB) for an idle connection, at the cost of one more system call for each packet.</summary>
     public bool WaitForDataBeforeAllocatingBuffer { get; set; }
+
+    /// <summary>Adds connection middleware to an address without TLS. Called once for HTTP/1.1, and once for HTTP/2.</summary>
+    internal Action<EndPoint, ListenOptions>? ConfigurePlainAddress { get; set; }
 
     internal Http2Options ToHttp2Options() => new(
         MaxStreamsPerConnection,

@@ -43,12 +43,17 @@ internal static class ApiHosting
 
     /// <summary>Maps the APIs. gRPC comes first, so that its calls pass no other middleware.</summary>
     /// <param name="mapOtherRoutes">Maps the dashboard and other rarely used routes, at the first request that no API handles.</param>
-    public static WebApplication MapApis(this WebApplication app, ProxyOptions proxies, Action<LazyPipeline> mapOtherRoutes)
+    /// <param name="restrictPorts">Adds the middleware of ports that serve only some paths.</param>
+    public static WebApplication MapApis(
+        this WebApplication app, ProxyOptions proxies, Action<LazyPipeline> mapOtherRoutes, Action<WebApplication>? restrictPorts = null)
     {
         app.UseLagHeader();
         app.UseGrpcApi();
         app.Use(next => new ProxyMiddleware(next, proxies.Trusted, proxies.BasePath).InvokeAsync);
         app.UseUndecodedPaths();
+
+        // Only now the path is final. A forwarded prefix has been cut off, and '..' in a key no longer leads out of the REST API.
+        restrictPorts?.Invoke(app);
         app.UseGateway();
         app.UseRestApi();
 

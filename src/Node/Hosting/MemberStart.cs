@@ -49,6 +49,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     /// <exception cref="StorageException">The data directory cannot be used.</exception>
     public async Task<TNode> RunAsync<TNode>(Func<OpenedDataDirectory, ClusterStart, TNode> openNode)
     {
+        RefuseDiscoveryWithoutData();
         GiveWayIfLone();
         while (true)
         {
@@ -129,6 +130,29 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         }
 
         return environment.ReadLoneMember(storage);
+    }
+
+    private void RefuseDiscoveryWithoutData()
+    {
+        if (FirstStartRules.FindDiscoveryProblem(options) is { } problem && IsEmpty())
+        {
+            CloseDirectory();
+            throw new BadOptionsException(ConfigFileAdvice.AddTo(problem, options));
+        }
+    }
+
+    /// <summary>A node that has run alone and was never written to counts as empty: each machine would stay a cluster of its own.</summary>
+    private bool IsEmpty()
+    {
+        try
+        {
+            return ReadLoneMember() is { IsUnused: true } || !Recovery.HasLog(Storage.Recovered);
+        }
+        catch (StorageException)
+        {
+            // A later step gets the same error.
+            return false;
+        }
     }
 
     /// <summary>The step "restart": by <see cref="RestartRules"/>, a member with data resumes, forces a new cluster, or waits.</summary>
@@ -253,8 +277,40 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     }
 
     /// <summary>The step "join" without --join: the data or --initial-cluster says which member this is.</summary>
-    private Task<ClusterStart> FindStartByFlagsAsync() =>
-        ClusterStart.FindAsync(options, Storage.Recovered, environment.ReadRunningCluster, environment.CreateUrlMatcher);
+    private async Task<ClusterStart> FindStartByFlagsAsync()
+    {
+        ClusterStart start = await ClusterStart.FindAsync(
+            options, Storage.Recovered, environment.ReadRunningCluster, environment.CreateUrlMatcher);
+
+        // A restart and a single member have no peers here.
+        if (start.Peers.Count > 0 && environment.CreateUrlProbe is { } createProbe)
+        {
+            await using OwnUrlProbe probe = createProbe(start);
+            await WaitForOwnUrlAsync(probe);
+        }
+
+        return start;
+    }
+
+    private async Task WaitForOwnUrlAsync(OwnUrlProbe probe)
+    {
+        probe.Listen();
+        try
+        {
+            (_, JoinReason? refusal) = await WaitAsync(
+                probe.StepAsync,
+                static outcome => outcome.Verdict == OwnUrlVerdict.Wait ? outcome.Reason : null,
+                new Waiting(JoinTimes.ApplicantRound, JoinWarningDelay, WaitsToResume));
+            if (refusal is not null)
+            {
+                throw new BadOptionsException(ConfigFileAdvice.AddTo($"{refusal.Cause} {refusal.NextStep}", options));
+            }
+        }
+        finally
+        {
+            await _ports.CloseClientPortAsync();
+        }
+    }
 
     private async Task<JoinOutcome> WaitToJoinAsync(IApplicant applicant)
     {

@@ -10,7 +10,7 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Additional addresses (--listen-metrics-urls) that serve only metrics and health.</summary>
 internal static class MetricsPort
 {
-    private static readonly PathString[] ServedPaths = ["/metrics", "/health", "/livez", "/readyz"];
+    public static readonly PathString[] ServedPaths = ["/metrics", "/health", "/livez", "/readyz"];
 
     public static void ListenOnMetricsPort(this WebApplicationBuilder builder, IReadOnlyList<Uri> urls) => builder.WebHost.ConfigureKestrel(kestrel =>
     {
@@ -23,16 +23,19 @@ internal static class MetricsPort
         }
     });
 
-    /// <summary>Rejects other paths on these addresses. Must be the first middleware.</summary>
+    /// <summary>Rejects other paths on these addresses. Must come after all middleware that changes the path.</summary>
     public static void UseMetricsPort(this WebApplication app) => app.Use((http, next) =>
     {
-        if (http.Features.Get<MetricsPortMarker>() is null || ServedPaths.Any(path => http.Request.Path.StartsWithSegments(path, StringComparison.Ordinal)))
+        if (http.Features.Get<MetricsPortMarker>() is null || IsForOneOf(http, ServedPaths))
         {
             return next(http);
         }
 
         return PlainText.WriteErrorAsync(http, StatusCodes.Status404NotFound, "404 page not found");
     });
+
+    public static bool IsForOneOf(HttpContext http, PathString[] paths) =>
+        paths.Any(path => http.Request.Path.StartsWithSegments(path, StringComparison.Ordinal));
 
     public static void ConfigureEndpoint(ListenOptions listenOptions, bool isEncrypted)
     {

@@ -5,6 +5,7 @@ using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Http2;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Node.Api;
 using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Consensus;
@@ -14,6 +15,7 @@ using WebEtcd.Node.Logs;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
+using WebEtcd.Node.Security;
 using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
@@ -133,6 +135,12 @@ internal static partial class ServerProgram
             KeepAlivePingDelay = options.Limits.KeepAliveInterval,
             KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,
         };
+        if (options.Member.HealthOnlyUrls.Count > 0)
+        {
+            builder.Services.AddSingleton<HealthOnlyConnections>();
+            clientPort.ConfigurePlainAddress = (address, listen) => HealthOnlyPort.ConfigureEndpoint(options.Member, address, listen);
+        }
+
         builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), clientPort);
         builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
         builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
@@ -316,17 +324,14 @@ internal static partial class ServerProgram
 
     private static void MapRoutes(WebApplication app, NodeOptions options)
     {
-        if (options.Metrics.ListenUrls.Count > 0)
-        {
-            app.UseMetricsPort();
-        }
-
         if (options.Dashboard.Enabled)
         {
             app.UsePagePlaces();
         }
 
-        app.MapApis(options.Proxy, pages =>
+        app.MapApis(options.Proxy, MapPages, RestrictPorts);
+
+        void MapPages(LazyPipeline pages)
         {
             pages.MapClusterHub(options.Security.CorsOrigins);
             pages.MapPlayground();
@@ -334,7 +339,20 @@ internal static partial class ServerProgram
             {
                 pages.MapDashboard();
             }
-        });
+        }
+
+        void RestrictPorts(WebApplication pipeline)
+        {
+            if (options.Metrics.ListenUrls.Count > 0)
+            {
+                pipeline.UseMetricsPort();
+            }
+
+            if (options.Member.HealthOnlyUrls.Count > 0)
+            {
+                pipeline.UseHealthOnlyPort();
+            }
+        }
     }
 
     private static Dictionary<string, string?> EnvironmentVariables()

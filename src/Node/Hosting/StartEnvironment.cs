@@ -1,5 +1,6 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Storage;
@@ -24,6 +25,9 @@ internal sealed record StartEnvironment(
     public Func<PeerUrlMatcher> CreateUrlMatcher { get; init; } = PeerUrlMatcher.ForStart;
 
     public Func<NodeStorage, LoneMember?> ReadLoneMember { get; init; } = LoneMember.Read;
+
+    /// <summary>Only for a member whose peer URLs are derived; null if they are given.</summary>
+    public Func<ClusterStart, OwnUrlProbe>? CreateUrlProbe { get; init; }
 }
 
 /// <summary>The data directory during a start. It must be closed before it is opened again or set aside.</summary>

@@ -38,8 +38,14 @@ internal static class StartServices
             services.GetRequiredService<IJoinNetwork>(),
             new MemberProbe(CreateClient(services)),
             services.GetRequiredService<RunningCluster>().ReadMembersAsync,
-            services.GetRequiredService<TimeProvider>());
+            services.GetRequiredService<TimeProvider>())
+        {
+            CreateUrlProbe = options.Member.ArePeerUrlsDerived ? CreateUrlProbe : null,
+        };
         return new MemberStart(options, JoinSettings.Of(options), environment, services.GetRequiredService<ILogger<MemberStart>>());
+
+        OwnUrlProbe CreateUrlProbe(ClusterStart start) =>
+            new(options.Member, start, services.GetRequiredService<IPeerStreamFactory>(), services.GetRequiredService<TimeProvider>());
     }
 
     /// <summary>Blocks until this process may be a member, because the container cannot await a service.</summary>

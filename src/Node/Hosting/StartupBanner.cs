@@ -12,7 +12,8 @@ internal static class StartupBanner
 {
     public static string Of(NodeOptions options)
     {
-        Uri url = options.Member.ListenClientUrls.OrderBy(UrlText.IsSocket).ThenBy(UrlText.IsEncrypted).First();
+        IEnumerable<Uri> urls = options.Member.ListenClientUrls.Except(options.Member.HealthOnlyUrls);
+        Uri url = urls.OrderBy(UrlText.IsSocket).ThenBy(UrlText.IsEncrypted).First();
         bool isSocket = UrlText.IsSocket(url);
         string address = isSocket ? $"{(UrlText.IsEncrypted(url) ? Uri.UriSchemeHttps : Uri.UriSchemeHttp)}://localhost" : UrlText.Of(ReachableUrl(url));
         string curlOptions = (isSocket ? $"--unix-socket {UrlText.SocketPath(url)} " : "") + (UrlText.IsEncrypted(url) ? $"--cacert {AuthorityFileOf(options.ClientTls)} " : "");

@@ -130,8 +130,8 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
             http.Response.Headers.Connection = "close";
             return next(http);
         });
-        app.UseMetricsPort();
         app.Use(next => new ProxyMiddleware(next, options.Proxy.Trusted, options.Proxy.BasePath).InvokeAsync);
+        app.UseMetricsPort();
         app.Run(http => guard.TryRespond(http, out Task refusal) ? refusal : AnswerAsync(http, options.Member.Name, Reason));
         return app;
     }

@@ -15,6 +15,9 @@ namespace WebEtcd.Node.Joining;
 /// <param name="IsWritten">Its checkpoint or its log, committed or not, has anything but what a start writes.</param>
 internal sealed record LoneMember(NodeIdentity Identity, bool IsOnlyFounder, bool IsRestored, bool HasHadOthers, bool IsWritten)
 {
+    /// <summary>Whether it has nothing but what its own start has written.</summary>
+    public bool IsUnused => IsOnlyFounder && !IsRestored && !HasHadOthers && !IsWritten;
+
     /// <summary>Null if the directory has no member or several, or cannot be read.</summary>
     public static LoneMember? Read(NodeStorage storage)
     {

@@ -18,6 +18,7 @@ internal static class AdvertisedDefaults
         if (!setFlags.Contains(PeerFlag) && !options.Join.IsOn && listed.Length > 0 && Array.TrueForAll(listed, IsServed))
         {
             member.InitialAdvertisePeerUrls = Use(PeerFlag, listed);
+            member.ArePeerUrlsDerived = true;
         }
 
         // On the command line, etcd too requires both flags.

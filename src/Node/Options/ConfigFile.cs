@@ -67,6 +67,7 @@ internal static class ConfigFile
         {
             IsNumber = value is { IsPlain: true, Text: { } plain } && FlagText.TryParseNumber(plain, out _),
             IsSection = value.Entries is not null,
+            HasItemWithComma = value.Items?.Any(item => item.Text?.Contains(',', StringComparison.Ordinal) == true) == true,
         };
     }
 }
@@ -112,11 +113,16 @@ internal sealed record DocumentValue(string Section, string Name, string? Text, 
 
     /// <summary>Whether the name has other names below it instead of a value.</summary>
     public bool IsSection { get; init; }
+
+    /// <summary>Whether the value is a list with an element that <see cref="Text"/> turns into several.</summary>
+    public bool HasItemWithComma { get; init; }
 }
 
 /// <summary>Converts names and values of a document to flags, by the same rules for --config-file and appsettings.json.</summary>
 internal static class DocumentOptions
 {
+    private const string ClientNames = "client-cert-allowed-cn";
+
     /// <summary>etcd's sections, and the prefix that turns the names in them into flags.</summary>
     private static readonly Dictionary<string, string> Sections = new(StringComparer.OrdinalIgnoreCase)
     {
@@ -132,8 +138,11 @@ internal static class DocumentOptions
         ["peer-allowed-cns"] = "peer-cert-allowed-cn",
         ["peer-allowed-hostname"] = "peer-cert-allowed-hostname",
         ["peer-allowed-hostnames"] = "peer-cert-allowed-hostname",
+        ["allowed-cn"] = ClientNames,
+        ["allowed-cns"] = ClientNames,
         ["allowed-hostname"] = "client-cert-allowed-hostname",
         ["allowed-hostnames"] = "client-cert-allowed-hostname",
+        ["experimental-snapshot-catch-up-entries"] = "experimental-snapshot-catchup-entries",
         ["crl-file"] = "client-crl-file",
         ["peer-skip-client-san-verify"] = "experimental-peer-skip-client-san-verification",
     };
@@ -156,6 +165,11 @@ internal static class DocumentOptions
             else if (TextOf(value, flag) is not { } text)
             {
                 errors.Add($"{value.Place} must have a value, not names of its own.");
+            }
+            else if (flag == ClientNames && value.HasItemWithComma)
+            {
+                // etcd admits the whole name. Its parts would admit other clients.
+                errors.Add($"{value.Place} has a name with a comma, which is not supported. Give each name its own element of the list.");
             }
             else if (!values.TryAdd(flag, new OptionValue(value.IsNumber && DocumentNames.IsDuration(flag) ? ToNanoseconds(text) : text, value.Place, origin)))
             {

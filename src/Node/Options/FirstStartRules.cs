@@ -39,6 +39,12 @@ internal static class FirstStartRules
         }
     }
 
+    /// <summary>For a member without data: an error message if its settings leave it to discovery to find the others; otherwise null.</summary>
+    public static string? FindDiscoveryProblem(NodeOptions options) => options.Cluster.DiscoverySettings is { Count: > 0 } places
+        ? $"{string.Join(" and ", places)}: Discovery is not supported, and this member has no data that names its cluster. "
+            + "Remove that setting: only --initial-cluster or --join can find the other members."
+        : null;
+
     private static string Join(IEnumerable<Uri> urls) => string.Join(',', UrlText.Of(urls));
 }
 

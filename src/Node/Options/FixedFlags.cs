@@ -6,6 +6,7 @@ namespace WebEtcd.Node.Options;
 internal static class FixedFlags
 {
     private const string NoDiscovery = "Discovery is not supported; give --initial-cluster or --join.";
+    private const string OnlyWithData = "Discovery is not supported. A member with data does not need it, and one without data does not start.";
     private const string NoProxy = "There is no proxy mode, so it has no effect.";
     private const string NoV2 = "There is no v2 API, so it has no effect.";
     private const string NoTracing = "Distributed tracing is not supported, so it has no effect.";
@@ -18,7 +19,8 @@ internal static class FixedFlags
 
     public static readonly IReadOnlyList<FixedFlag> Flags =
     [
-        .. RejectOthers(NoDiscovery, EmptyValue, "discovery", "discovery-srv", "discovery-endpoints", "discovery-token", "discovery-config"),
+        .. IgnoreOthers(OnlyWithData, EmptyValue, "discovery", "discovery-srv", "discovery-endpoints", "discovery-token", "discovery-config")
+            .Select(flag => flag with { AsksForDiscovery = true }),
         .. IgnoreOthers(NoDiscovery, ["", "proxy", "exit"], "discovery-fallback"),
         .. IgnoreOthers(NoDiscovery, EmptyValue, "discovery-proxy", "discovery-srv-name", "discovery-cacert", "discovery-cert", "discovery-key", "discovery-user", "discovery-password"),
         .. IgnoreOthers(NoDiscovery, EmptyValue, "discovery-dial-timeout", "discovery-request-timeout", "discovery-keepalive-time", "discovery-keepalive-timeout"),
@@ -68,6 +70,9 @@ internal static class FixedFlags
 /// <param name="IsRefused">Whether other values are an error, since ignoring them would be wrong or unsafe. If false, they only log a warning.</param>
 internal sealed record FixedFlag(string Name, IReadOnlyList<string> Accepted, string Reason, bool IsRefused)
 {
+    /// <summary>Whether other values stop a member without data, which would bootstrap a cluster of its own.</summary>
+    public bool AsksForDiscovery { get; init; }
+
     /// <summary>Whether the flag may be given without a value.</summary>
     public bool IsSwitch => Accepted.Any(value => value is "true" or "false");
 

@@ -50,9 +50,15 @@ internal sealed class MemberOptions
     /// </summary>
     public IReadOnlyList<Uri> ListenClientUrls { get; set; } = [];
     public IReadOnlyList<Uri> ListenClientHttpUrls { get; set; } = [];
+
+    /// <summary>Those of <see cref="ListenClientHttpUrls"/> that serve only health, version and metrics while authentication is off.</summary>
+    public IReadOnlyList<Uri> HealthOnlyUrls { get; set; } = [];
     public IReadOnlyList<Uri> AdvertiseClientUrls { get; set; } = [];
     public IReadOnlyList<Uri> ListenPeerUrls { get; set; } = [];
     public IReadOnlyList<Uri> InitialAdvertisePeerUrls { get; set; } = [];
+
+    /// <summary>Whether <see cref="InitialAdvertisePeerUrls"/> were taken from --initial-cluster, by the member's name alone.</summary>
+    public bool ArePeerUrlsDerived { get; set; }
     public bool ServesGateway { get; set; }
 }
 
@@ -67,6 +73,9 @@ internal sealed class ClusterOptions
     public bool ForceNewCluster { get; set; }
     public int MaxLearners { get; set; }
     public ClusterLabel Label { get; set; } = ClusterLabel.None;
+
+    /// <summary>The places of the settings that ask for etcd's discovery, for messages.</summary>
+    public IReadOnlyList<string> DiscoverySettings { get; set; } = [];
 }
 
 /// <summary>One peer URL of a member in --initial-cluster. A member with several URLs has several of these.</summary>

@@ -1,5 +1,6 @@
 using System.Text;
 using WebEtcd.Cli;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Options;
 
@@ -50,7 +51,7 @@ internal static class NodeOptionsParser
         }
 
         unknown.ReportBackupKeyTypos(options.Backups);
-        CheckFixedFlags(sources, errors, warnings);
+        CheckFixedFlags(sources, options.Cluster, errors, warnings);
         NodeOptionsDefaults.Complete(options, setFlags, effective);
         if (errors.Count == 0)
         {
@@ -112,7 +113,7 @@ internal static class NodeOptionsParser
         }
     }
 
-    private static void CheckFixedFlags(OptionSources sources, List<string> errors, List<string> warnings)
+    private static void CheckFixedFlags(OptionSources sources, ClusterOptions cluster, List<string> errors, List<string> warnings)
     {
         foreach (FixedFlag flag in FixedFlags.Flags)
         {
@@ -120,6 +121,10 @@ internal static class NodeOptionsParser
             if (value is not null && !flag.Accepts(value.Text))
             {
                 (flag.IsRefused ? errors : warnings).Add($"{value.Place}: {flag.Reason}");
+                if (flag.AsksForDiscovery)
+                {
+                    cluster.DiscoverySettings = [.. cluster.DiscoverySettings, value.Place];
+                }
             }
         }
     }
@@ -140,6 +145,13 @@ internal static class NodeOptionsDefaults
         TlsSecretFlags.Complete(options, setFlags, effective);
         AdvertisedDefaults.Complete(options, setFlags, effective);
         options.Log.IsFormatChosen = setFlags.Contains("log-format");
+        if (options.ClientTls.RequiresCertificate && !options.Member.ServesGateway)
+        {
+            // etcd serves no keys there, so the operator has not meant to open a way around the certificates.
+            IEnumerable<Uri> onlyForHttp = options.Member.ListenClientHttpUrls.Except(options.Member.ListenClientUrls);
+            options.Member.HealthOnlyUrls = [.. onlyForHttp.Where(url => !UrlText.IsEncrypted(url))];
+        }
+
         options.Member.ListenClientUrls = [.. options.Member.ListenClientUrls.Union(options.Member.ListenClientHttpUrls)];
         if (!setFlags.Contains("data-dir"))
         {

@@ -144,6 +144,8 @@ internal static class TlsRules
             .Concat(CheckAddresses(options.ClientTls, "", "listen-client-urls", member.ListenClientUrls))
             .Concat(CheckAddresses(options.ClientTls, "", "listen-metrics-urls", options.Metrics.ListenUrls))
             .Concat(CheckAddresses(options.PeerTls, "peer-", "listen-peer-urls", member.ListenPeerUrls))
+            .Concat(CheckAllowedNames(options.ClientTls, "client"))
+            .Concat(CheckAllowedNames(options.PeerTls, "peer"))
             .Concat(CheckPeers(options))
             .Concat(TlsSecretFlags.Check(options))
             .Concat(CheckVersions(options.ClientTls))
@@ -234,16 +236,19 @@ internal static class TlsRules
         }
     }
 
+    private static IEnumerable<string> CheckAllowedNames(TlsOptions tls, string port)
+    {
+        if (tls is { AllowedCommonNames.Count: > 0, AllowedHostnames.Count: > 0 })
+        {
+            yield return $"--{port}-cert-allowed-cn and --{port}-cert-allowed-hostname cannot be given together.";
+        }
+    }
+
     private static IEnumerable<string> CheckPeers(NodeOptions options)
     {
         if (options.Member.ListenPeerUrls.Select(url => url.Scheme).Distinct().Count() > 1)
         {
             yield return "--listen-peer-urls must be all http or all https.";
-        }
-
-        if (options.PeerTls is { AllowedCommonNames.Count: > 0, AllowedHostnames.Count: > 0 })
-        {
-            yield return "--peer-cert-allowed-cn and --peer-cert-allowed-hostname cannot be given together.";
         }
 
         if (!options.Security.AllowInsecureListen && FindOpenPeerPort(options) is { } openPort)

@@ -32,7 +32,8 @@ internal static class ServerFlags
         yield return new(Section, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
         yield return new(
             Section, "listen-client-http-urls", "",
-            "Additional URLs to listen on for clients. Unlike in etcd, all serve HTTP and gRPC.",
+            "Additional URLs to listen on for clients. Unlike in etcd, they serve HTTP and gRPC. With required client certificates and "
+                + "--enable-grpc-gateway=false, one without TLS serves only health, version and metrics while authentication is disabled.",
             (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
         yield return new(
             Section, "advertise-client-urls", DefaultClientUrl,
@@ -461,6 +462,12 @@ internal static class TlsFlags
 
     private static IEnumerable<Flag> ClientOnly()
     {
+        yield return new(
+            Section,
+            "client-cert-allowed-cn",
+            "",
+            "Where client certificates are required, accept only those with these common names. In etcd's file, this is allowed-cn.",
+            (o, v) => o.ClientTls.AllowedCommonNames = ParseList(v));
         yield return new(
             Section,
             "client-cert-allowed-hostname",

@@ -9,7 +9,7 @@ internal static class MemberFile
     private static readonly string[] Taken = ["name", "data-dir", "wal-dir", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls"];
 
     /// <summary>Returns the settings of the file, followed by the flags of the command, which override them.</summary>
-    public static List<string> Merge(string path, IReadOnlyList<string> flags, List<string> errors)
+    public static List<string> Merge(string path, IReadOnlyList<string> flags, List<string> errors, List<string> warnings)
     {
         NodeOptionsResult parsed = NodeOptionsParser.Parse([$"--config-file={path}"], new Dictionary<string, string?>());
         errors.AddRange(parsed.Errors);
@@ -28,10 +28,24 @@ internal static class MemberFile
             }
         }
 
+        if (node.Member.ArePeerUrlsDerived && !IsGiven("initial-advertise-peer-urls"))
+        {
+            // A restored member has data, so its start does not check the URL.
+            warnings.Add($"This restores the member '{node.Member.Name}' at {string.Join(',', UrlText.Of(node.Member.InitialAdvertisePeerUrls))}, "
+                + $"by the name in {path}. If that is another machine, correct the name and restore again before you start the member.");
+        }
+
         List<string> merged = [$"--initial-advertise-peer-urls={string.Join(',', UrlText.Of(node.Member.InitialAdvertisePeerUrls))}"];
         merged.AddRange(node.Effective()
             .Where(option => Taken.Contains(option.Name) && option.Origin != OptionOrigin.Default)
             .Select(option => $"--{option.Name}={option.Value}"));
+        bool listsMembers = node.Join.IsOn || merged.Exists(flag => flag.StartsWith("--initial-cluster=", StringComparison.Ordinal));
+        if (node.Cluster.DiscoverySettings.Count > 0 && !listsMembers && !IsGiven("initial-cluster"))
+        {
+            // Each member would be restored as a cluster of its own.
+            errors.Add($"{path} finds the members by discovery, which is not supported. Name them with --initial-cluster.");
+        }
+
         if (node.Join.ClusterSize > 1 && node.Join.IsOn && !IsGiven("initial-cluster"))
         {
             if (FindFounders(node) is { } founders)

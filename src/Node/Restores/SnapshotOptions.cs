@@ -123,7 +123,8 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     internal static RestoreMoment ParseMoment(string text)
     {
         DateTimeOffset now = TimeProvider.System.GetLocalNow();
-        if (TimeText.ExplainAmbiguity(text, now, TimeZoneInfo.Local) is { } choices)
+        TerminalZone.RequireKnown(text, now, TerminalZone.FindUnknown());
+        if ((TimeText.ExplainAmbiguity(text, now, TimeZoneInfo.Local) ?? TimeText.ExplainUnknownZone(text)) is { } choices)
         {
             throw new FlagFormatException($"must be one moment: {choices}");
         }
@@ -194,7 +195,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
             Errors.Add(isMarked ? "--mark-compacted needs a --bump-revision above 0." : "--bump-revision needs --mark-compacted; 0 restores everything as it was.");
         }
 
-        List<string> nodeArguments = ConfigFile is null ? _nodeArguments : MemberFile.Merge(ConfigFile, _nodeArguments, Errors);
+        List<string> nodeArguments = ConfigFile is null ? _nodeArguments : MemberFile.Merge(ConfigFile, _nodeArguments, Errors, Warnings);
         NodeOptionsResult node = NodeOptionsParser.Parse([.. nodeArguments], new Dictionary<string, string?>());
         Errors.AddRange(node.Errors);
         string[] memberErrors = node.Options is null ? [] : [.. FirstStartRules.Check(node.Options, PeerUrlMatcher.WithoutRetries())];

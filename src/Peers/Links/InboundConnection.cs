@@ -204,6 +204,8 @@ internal sealed class InboundHandshake(PeerContext context, LogDeduplicator<ulon
             return hello;
         }
 
+        context.Handler.ReportSought(new PeerIdentity(hello.ClusterId, hello.To));
+
         // If the peer was rejected because of its data directory, the node has already logged the reason.
         string reason = new HelloValidator(context.Self, context.Handler).Explain(code, hello);
         if (code != HelloCode.OtherDirectory && loggedRejections.IsNew(hello.From, reason))

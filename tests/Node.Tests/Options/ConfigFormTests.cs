@@ -105,7 +105,6 @@ public sealed class ConfigFormTests
     [InlineData("ui-mask-prefixes: /secret", "did you mean ui-mask-prefix?")]
     [InlineData("data-dri: /d", "did you mean data-dir?")]
     [InlineData("name: {first: a}", "line 1: name must have a value, not names of its own")]
-    [InlineData("discovery-config: {token: a}", "line 1: discovery-config: Discovery is not supported")]
     [InlineData("client-transport-security: yes", "line 1: client-transport-security must have names and values below it")]
     public void Misspelled_critical_options_are_an_error(string text, string reason) => Assert.Contains(reason, Assert.Single(Parse(text).Errors), StringComparison.Ordinal);
 

@@ -1,4 +1,6 @@
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.Testing;
 
@@ -25,6 +27,7 @@ public sealed class EtcdSetupTests : IDisposable
 
         Assert.Equal([expected], UrlText.Of(options.Member.InitialAdvertisePeerUrls));
         Assert.Equal(expected, options.Effective().Single(option => option.Name == "initial-advertise-peer-urls").Value);
+        Assert.Equal(expected == "http://a:7", options.Member.ArePeerUrlsDerived);
         Assert.Equal(expected != "http://a:7", FirstStartRules.Check(options, WithoutDns()).Any());
     }
 
@@ -37,6 +40,52 @@ public sealed class EtcdSetupTests : IDisposable
         NodeOptions options = Parse("--config-file=f", $"allow-insecure-listen: true\nlisten-client-urls: {listen}").Options!;
 
         Assert.Matches(expected, UrlText.Of(Assert.Single(options.Member.AdvertiseClientUrls)));
+    }
+
+    [Theory]
+    [InlineData("--client-cert-auth --enable-grpc-gateway=false", "http://127.0.0.1:8")]
+    [InlineData("--trusted-ca-file=ca --enable-grpc-gateway=false", "http://127.0.0.1:8")]
+    [InlineData("--client-cert-auth", "")]
+    [InlineData("--enable-grpc-gateway=false", "")]
+    [InlineData("--client-cert-auth --enable-grpc-gateway=false --listen-client-urls=https://127.0.0.1:7,http://127.0.0.1:8", "")]
+    public void Only_a_plain_port_on_which_etcd_serves_no_keys_is_restricted(string flags, string expected)
+    {
+        const string Ports = "--auto-tls --listen-client-urls=https://127.0.0.1:7 --advertise-client-urls=https://127.0.0.1:7 "
+            + "--listen-client-http-urls=http://127.0.0.1:8,https://127.0.0.1:9";
+
+        Assert.Equal(expected, string.Join(',', UrlText.Of(Parse($"{Ports} {flags}").Options!.Member.HealthOnlyUrls)));
+    }
+
+    [Theory]
+    [InlineData("--discovery=http://d", "")]
+    [InlineData("--discovery-srv=cluster.invalid", "")]
+    [InlineData("--discovery-endpoints=http://d --initial-cluster=default=http://localhost:2380", "")]
+    [InlineData("--discovery-token=t --join=http://127.0.0.1:7 --cluster-size=3", "")]
+    [InlineData("--config-file=f", "discovery-config: {token: a}")]
+    public void Discovery_is_a_warning_and_a_problem_for_a_first_start(string flags, string file)
+    {
+        NodeOptionsResult result = Parse(flags, file);
+
+        Assert.Contains(result.Warnings, warning => warning.Contains("Discovery is not supported", StringComparison.Ordinal));
+        Assert.Contains("--initial-cluster or --join", FirstStartRules.FindDiscoveryProblem(result.Options!), StringComparison.Ordinal);
+        Assert.Null(FirstStartRules.FindDiscoveryProblem(Parse("--discovery-srv= --discovery-fallback=exit").Options!));
+    }
+
+    [Fact]
+    public async Task Discovery_stops_only_a_member_that_was_never_written_to()
+    {
+        string directory = Path.Combine(_root.FullName, "data");
+        Task<AuthNode> StartWithDiscoveryAsync() => AuthNode.StartAsync(directory, ["--discovery-srv=cluster.invalid"]);
+
+        await Assert.ThrowsAsync<BadOptionsException>(StartWithDiscoveryAsync);
+        await (await AuthNode.StartAsync(directory, [])).StopAsync();
+        await Assert.ThrowsAsync<BadOptionsException>(StartWithDiscoveryAsync);
+
+        AuthNode written = await AuthNode.StartAsync(directory, []);
+        Assert.Null(await written.PutAsync("key", CallContext.None));
+        await written.StopAsync();
+        await using AuthNode restarted = await StartWithDiscoveryAsync();
+        Assert.Equal(1, restarted.Runtime.State.Machine.Kv.KeyCount);
     }
 
     [Fact]

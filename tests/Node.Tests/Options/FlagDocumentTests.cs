@@ -61,7 +61,10 @@ public sealed partial class FlagDocumentTests
         }
 
         text.Append("\n## Flags of etcd without effect\n\nThese flags are accepted. A value that the server does not support logs a warning with the reason:\n");
-        text.Append($"{Names(FixedFlags.Flags.Where(flag => !flag.IsRefused))}.\n\nAn unsupported value of these is an error: {Names(FixedFlags.Flags.Where(flag => flag.IsRefused))}.\n");
+        text.Append($"{Names(FixedFlags.Flags.Where(flag => flag is { IsRefused: false, AsksForDiscovery: false }))}.\n\n");
+        text.Append($"An unsupported value of these is an error: {Names(FixedFlags.Flags.Where(flag => flag.IsRefused))}.\n\n");
+        text.Append("These are an error for a member without data, and otherwise log a warning: ");
+        text.Append($"{Names(FixedFlags.Flags.Where(flag => flag.AsksForDiscovery))}.\n");
         return text.ToString();
     }
 

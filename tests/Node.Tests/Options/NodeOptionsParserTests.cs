@@ -185,7 +185,6 @@ public sealed class NodeOptionsParserTests
     [InlineData("--watch-progress-notify-interval=10", "must be a duration")]
     [InlineData("--cipher-suites=TLS_NO_SUCH", "names TLS_NO_SUCH, which is no cipher suite")]
     [InlineData("--metrics=all", "must be basic or extensive")]
-    [InlineData("--discovery=http://d", "give --initial-cluster")]
     [InlineData("--proxy=on", "no proxy mode")]
     public void Bad_flags_are_refused_with_a_reason(string line, string reason) => Assert.Contains(reason, Assert.Single(Errors(line.Split(' '))), StringComparison.Ordinal);
 

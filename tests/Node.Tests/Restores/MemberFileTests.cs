@@ -38,6 +38,23 @@ public sealed class MemberFileTests : IDisposable
         Assert.Empty(Parse(byOneName, "--initial-cluster=n1=http://10.0.0.1:2380").Errors);
     }
 
+    [Fact]
+    public void A_peer_url_that_only_the_name_has_chosen_is_shown()
+    {
+        const string Cluster = "initial-cluster: n1=http://10.0.0.1:2380\nlisten-peer-urls: http://0.0.0.0:2380\nallow-insecure-listen: true\n";
+        string warning = Assert.Single(Parse($"name: n1\ndata-dir: {_folder}\n{Cluster}").Warnings);
+        Assert.Contains("'n1' at http://10.0.0.1:2380", warning, StringComparison.Ordinal);
+        Assert.Empty(Parse(Member(1) + Cluster).Warnings);
+    }
+
+    [Fact]
+    public void A_file_with_discovery_needs_the_list_of_members()
+    {
+        string settings = Member(1) + "discovery-srv: cluster.invalid\n";
+        Assert.Contains("--initial-cluster", Assert.Single(Parse(settings).Errors), StringComparison.Ordinal);
+        Assert.Empty(Parse(settings, "--initial-cluster=n1=http://10.0.0.1:2380").Errors);
+    }
+
     private string Member(int number) => $"name: n{number}\ndata-dir: {_folder}\ninitial-advertise-peer-urls: http://10.0.0.{number}:2380\n";
 
     private SnapshotOptions Parse(string settings, params string[] flags)

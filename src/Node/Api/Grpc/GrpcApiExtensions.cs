@@ -1,6 +1,7 @@
 using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Foundation;
 
@@ -51,6 +52,7 @@ public static class GrpcApiExtensions
     {
         SlowCalls = provider.GetRequiredService<SlowCallLog>(),
         Node = provider.GetService<INodeHealth>(),
+        HealthOnly = provider.GetService<HealthOnlyConnections>(),
     };
 
     private static ILogger CreateLogger(IServiceProvider provider) => provider.GetRequiredService<ILoggerFactory>().CreateLogger("WebEtcd.Grpc");

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http.Features;
 using WebEtcd.Http2;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 
@@ -23,6 +24,9 @@ internal sealed class GrpcMiddleware(
 
     /// <summary>Null to refuse no call for the lack of a leader.</summary>
     public INodeHealth? Node { get; init; }
+
+    /// <summary>Null if all addresses serve all calls.</summary>
+    public HealthOnlyConnections? HealthOnly { get; init; }
 
     public Task InvokeAsync(HttpContext http)
     {
@@ -74,6 +78,11 @@ internal sealed class GrpcMiddleware(
         if (!table.TryFind(path, out GrpcMethod? method))
         {
             return RespondWithError(http.Response, StatusCodes.Status200OK, table.Unknown(path));
+        }
+
+        if (HealthOnly?.Restricts(http) == true && !path.StartsWith($"/{HealthBinding.Name}/", StringComparison.Ordinal))
+        {
+            return RespondWithError(http.Response, StatusCodes.Status200OK, HealthOnlyConnections.Refusal);
         }
 
         string? encoding = request.Headers.GrpcEncoding;
