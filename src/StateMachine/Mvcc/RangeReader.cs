@@ -135,13 +135,9 @@ internal sealed class RangeReader(MvccStore store)
                 walk.Fill(store.Index, batch);
             }
 
-            for (int i = 0; i < batch.Count; i++)
+            if (!(selection?.TryOffer(batch, walk.Revision) ?? TryAddAll(request, batch, walk.Revision, meter, response)))
             {
-                bool isRead = selection?.TryOffer(batch[i], walk.Revision) ?? TryAddKeyValue(request, batch[i], null, walk.Revision, meter, response);
-                if (!isRead)
-                {
-                    return false;
-                }
+                return false;
             }
         }
 
@@ -153,6 +149,19 @@ internal sealed class RangeReader(MvccStore store)
         response.Count = walk.Count;
         response.More = selection?.HasMore ?? (!request.CountOnly && response.Count > limit);
         return selection is null || TryAddSelected(request, selection, walk.Revision, response);
+    }
+
+    private bool TryAddAll(RangeRequest request, RangeBatch batch, long revision, IReadMeter? meter, RangeResponse response)
+    {
+        for (int i = 0; i < batch.Count; i++)
+        {
+            if (!TryAddKeyValue(request, batch[i], null, revision, meter, response))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>The selection has counted these records for the meter.</summary>

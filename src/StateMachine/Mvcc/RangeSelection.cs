@@ -1,5 +1,7 @@
 using System.Runtime.InteropServices;
+using Google.Protobuf;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 using Order = WebEtcd.Shared.Protos.RangeRequest.Types.SortOrder;
 using Target = WebEtcd.Shared.Protos.RangeRequest.Types.SortTarget;
 
@@ -14,11 +16,16 @@ internal sealed class RangeSelection
     /// <summary>The meter takes each call for a further record, so records that replace smaller ones are reported in steps.</summary>
     private const int GrowthStepBytes = 4096;
 
+    /// <summary>Records up to this total size are read together.</summary>
+    private const int MaxReadBytes = 32 << 10;
+
     private readonly MvccStore _store;
     private readonly RangeRequest _request;
     private readonly IReadMeter? _meter;
     private readonly long _limit;
     private readonly List<Candidate> _first = [];
+    private readonly List<Revision> _revisions = [];
+    private readonly RecordCopies _copies = new();
 
     /// <summary>Replaces <see cref="_first"/> when more keys pass than the limit. Its top is the last key of the result.</summary>
     private PriorityQueue<Candidate, Candidate>? _best;
@@ -39,25 +46,26 @@ internal sealed class RangeSelection
     private bool NeedsCounters =>
         _request.SortTarget is Target.Create or Target.Version || _request.MinCreateRevision != 0 || _request.MaxCreateRevision != 0;
 
-    /// <summary>Call it for each key, in key order. Returns false if the revision was compacted meanwhile.</summary>
-    public bool TryOffer(RangeHit hit, long revision)
+    /// <summary>Call it for each batch, in key order. Returns false if the revision was compacted meanwhile.</summary>
+    public bool TryOffer(RangeBatch batch, long revision)
     {
-        KeyValue? record = null;
-        bool isByValue = _request.SortTarget == Target.Value;
-        if (isByValue || (NeedsCounters && hit.Version == 0))
+        for (int next = 0; next < batch.Count;)
         {
-            _meter?.Expect(hit.Revision.Size);
-            if (!_store.TryReadKept(hit.Revision.Revision, revision, out record))
+            if (!NeedsRecord(batch[next]))
+            {
+                Offer(batch[next++], record: null);
+                continue;
+            }
+
+            if (!TryReadRecords(batch, next, revision))
             {
                 return false;
             }
 
-            hit = hit with { Created = record!.CreateRevision, Version = record.Version };
-        }
-
-        if (RangeOrdering.PassesFilters(_request, hit.Created, hit.Revision.Main))
-        {
-            Keep(new Candidate(hit, RangeOrdering.IgnoresValues(_request) ? null : record, _passedKeys++));
+            foreach (KeyValue record in _copies.Records)
+            {
+                Offer(batch[next++] with { Created = record.CreateRevision, Version = record.Version }, record);
+            }
         }
 
         return true;
@@ -78,6 +86,46 @@ internal sealed class RangeSelection
         }
 
         return kept.Select(static candidate => (candidate.Hit, candidate.Record));
+    }
+
+    private bool NeedsRecord(in RangeHit hit) => _request.SortTarget == Target.Value || (NeedsCounters && hit.Version == 0);
+
+    /// <summary>Reads the record of one key into <see cref="_copies"/>, together with those of some keys that follow it.</summary>
+    private bool TryReadRecords(RangeBatch batch, int first, long revision)
+    {
+        _revisions.Clear();
+        _copies.Records.Clear();
+        int bytes = 0;
+        int next = first;
+        do
+        {
+            bytes += batch[next].Revision.Size;
+            _revisions.Add(batch[next++].Revision.Revision);
+        }
+        while (next < batch.Count && NeedsRecord(batch[next]) && bytes + batch[next].Revision.Size <= MaxReadBytes);
+
+        _meter?.Expect(bytes);
+        if (_revisions.Count > 1 && _store.Store.Visit(CollectionsMarshal.AsSpan(_revisions), _copies) > 0)
+        {
+            return true;
+        }
+
+        // A single read does not copy a large record again, and tells a compacted record from a lost one.
+        if (!_store.TryReadKept(_revisions[0], revision, out KeyValue? record))
+        {
+            return false;
+        }
+
+        _copies.Records.Add(record!);
+        return true;
+    }
+
+    private void Offer(in RangeHit hit, KeyValue? record)
+    {
+        if (RangeOrdering.PassesFilters(_request, hit.Created, hit.Revision.Main))
+        {
+            Keep(new Candidate(hit, RangeOrdering.IgnoresValues(_request) ? null : record, _passedKeys++));
+        }
     }
 
     private void Keep(Candidate candidate)
@@ -130,4 +178,23 @@ internal sealed class RangeSelection
 
     /// <param name="Position">Grows in key order.</param>
     private sealed record Candidate(RangeHit Hit, KeyValue? Record, long Position);
+
+    private sealed class RecordCopies : IKeyValueVisitor
+    {
+        public List<KeyValue> Records { get; } = [];
+
+        public void Visit(in KeyValueView keyValue)
+        {
+            byte[] bytes = [.. keyValue.Key, .. keyValue.Value];
+            Records.Add(new KeyValue
+            {
+                Key = UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(0, keyValue.Key.Length)),
+                Value = UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(keyValue.Key.Length)),
+                CreateRevision = keyValue.CreateRevision,
+                ModRevision = keyValue.ModRevision,
+                Version = keyValue.Version,
+                Lease = keyValue.Lease,
+            });
+        }
+    }
 }

@@ -96,6 +96,9 @@ internal sealed class AddressedReader(LogAccessor<RevisionKey, SpanByte> log, Re
         private int _end;
         private int _offset;
 
+        /// <summary>True if the next <see cref="Read"/> may access the disk.</summary>
+        internal readonly bool IsAtEnd => _next == _end;
+
         /// <summary>Returns the checked record, valid until the next call; an empty span if the caller must ask FasterKV.</summary>
         internal ReadOnlySpan<byte> Read(int index, out long address)
         {

@@ -64,8 +64,9 @@ internal sealed class RevisionReader(Func<Session> newSession, AddressedReader a
         var batch = new AddressedReader.Batch(addressed, revisions, places);
         int visited = 0;
 
-        // Enter FasterKV's epoch only once for all records.
-        context.BeginUnsafe();
+        // Records in memory share one stay in FasterKV's epoch. It ends before further disk reads, because the writer
+        // cannot begin a new page until all threads have left.
+        bool isInEpoch = false;
         try
         {
             for (long previousEnd = 0; visited < revisions.Length;)
@@ -78,10 +79,25 @@ internal sealed class RevisionReader(Func<Session> newSession, AddressedReader a
                     target.IsFromDisk = true;
                     target.Receive(record, address, isChecked: true);
                 }
-                else if (context.Read(ref key, ref target).IsPending)
+                else
                 {
-                    target.IsFromDisk = true;
-                    context.CompletePending(wait: true);
+                    if (!isInEpoch)
+                    {
+                        context.BeginUnsafe();
+                        isInEpoch = true;
+                    }
+
+                    if (context.Read(ref key, ref target).IsPending)
+                    {
+                        target.IsFromDisk = true;
+                        context.CompletePending(wait: true);
+                    }
+                }
+
+                if (isInEpoch && (target.IsFromDisk || batch.IsAtEnd))
+                {
+                    isInEpoch = false;
+                    context.EndUnsafe();
                 }
 
                 if (!target.WasVisited)
@@ -98,7 +114,11 @@ internal sealed class RevisionReader(Func<Session> newSession, AddressedReader a
         }
         finally
         {
-            context.EndUnsafe();
+            if (isInEpoch)
+            {
+                context.EndUnsafe();
+            }
+
             batch.Dispose();
         }
 

@@ -37,6 +37,19 @@ public sealed class RangeChangesTests
     }
 
     [Fact]
+    public void A_resumed_watch_of_20000_keys_gets_the_changes_of_the_first_and_the_last()
+    {
+        for (int i = 0; i < 20_000; i++)
+        {
+            _machine.Put($"k{i:00000}");
+        }
+
+        long start = _machine.Put("k00000").Header.Revision;
+        _machine.Put("k19999");
+        Assert.Equal(2, Watch("k", "l", start).Events);
+    }
+
+    [Fact]
     public void A_large_revision_begins_a_batch_also_after_skipped_revisions()
     {
         PutKeys(IEventHistory.LargeRevisionChanges + 1);
@@ -99,12 +112,12 @@ public sealed class RangeChangesTests
         }
     }
 
-    private (int Events, int Reads) Watch(string key, string end)
+    private (int Events, int Reads) Watch(string key, string end, long start = 1)
     {
         var sink = new RecordingSink();
         long before = _machine.Store.Reads;
         using WatchStream stream = _machine.Machine.Watches.OpenStream(sink, new WatchStreamOptions());
-        stream.Create(WatchWorld.Request(key, end, start: 1));
+        stream.Create(WatchWorld.Request(key, end, start: start));
         while (_machine.Machine.Watches.FeedUnsynced(maxRevisions: 100))
         {
         }
