@@ -36,6 +36,7 @@ public sealed class EtcdStateMachine
     private readonly RequestDispatcher _dispatcher;
     private readonly ReadOnlyTxnExecutor _readOnlyTxns;
     private readonly IRevisionStore _store;
+    private readonly Func<long>? _maxRestoreBytes;
     private ulong _appliedIndex;
     private ulong _appliedTerm;
 
@@ -43,6 +44,7 @@ public sealed class EtcdStateMachine
     {
         ArgumentNullException.ThrowIfNull(options);
         _store = store;
+        _maxRestoreBytes = options.MaxRestoreBytes;
         Kv = new MvccStore(store);
         Watches = new WatchableStore(Kv, options.Watches);
         Leases = new Lessor(options.MinLeaseTtlSeconds, options.LeaseTimes);
@@ -51,7 +53,7 @@ public sealed class EtcdStateMachine
         Auth = new AuthStore();
         Limits = new LimitStore(Kv, Auth);
         _quota = new Quota(Kv, Leases, options.QuotaBytes);
-        Kv.ToleratedBytes = _quota.ToleratedDiskBytes;
+        Kv.Compactor.FindPurgeReason = FindPurgeReason;
         _dispatcher = new RequestDispatcher(
             new Admission(Alarms, Auth, Leases, Follow),
             _quota,
@@ -103,6 +105,9 @@ public sealed class EtcdStateMachine
     /// <summary>The quota in bytes; 0 if there is no limit.</summary>
     public long QuotaBytes => _quota.LimitBytes;
 
+    /// <summary>The memory for keys, by <see cref="IndexSize"/>. It only decides on purges, so it may differ between members.</summary>
+    public long IndexLimitBytes { get; set; } = long.MaxValue;
+
     /// <summary>
     /// Replaces the state by the state of a checkpoint or snapshot. It reads the tables (empty for a new node), and rebuilds the key index and the keys of
     /// leases from the revision store. Records of entries after <paramref name="appliedIndex"/> are skipped, because the log repeats them. Nothing is replaced
@@ -124,9 +129,7 @@ public sealed class EtcdStateMachine
     public PreparedRestore PrepareRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, IRevisionStore store)
     {
         ArgumentNullException.ThrowIfNull(store);
-        PendingRestore restore = BeginRestore(tables, appliedIndex);
-        store.Scan(restore);
-        return restore.Finish(store);
+        return PendingRestore.Read(ParseTables(tables, appliedIndex), this, store, _maxRestoreBytes?.Invoke());
     }
 
     /// <summary>As <see cref="PrepareRestore"/>, but the caller passes each record to the result, on any thread, and then finishes it.</summary>
@@ -136,18 +139,8 @@ public sealed class EtcdStateMachine
     /// <exception cref="InvalidProtocolBufferException">The tables are damaged.</exception>
     /// <exception cref="NotSupportedException">The tables have an unknown format.</exception>
     /// <exception cref="InvalidOperationException">The tables do not match the index.</exception>
-    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, Func<long>? maxIndexBytes = null)
-    {
-        StateTables state = tables.IsEmpty ? new StateTables { Format = TablesFormat, AppliedIndex = appliedIndex, CurrentRevision = 1 } : StateTables.Parser.ParseFrom(tables.Span);
-        if (state.Format is not (TablesFormat or TablesFormatWithLimits))
-        {
-            throw new NotSupportedException($"The tables of the checkpoint have format {state.Format}; this version reads formats 1 and 2.");
-        }
-
-        return state.AppliedIndex == appliedIndex
-            ? new PendingRestore(state, this, maxIndexBytes)
-            : throw new InvalidOperationException($"The tables are of log index {state.AppliedIndex}, the checkpoint of {appliedIndex}.");
-    }
+    public PendingRestore BeginRestore(ReadOnlyMemory<byte> tables, ulong appliedIndex, Func<long>? maxIndexBytes = null) =>
+        new(ParseTables(tables, appliedIndex), this, maxIndexBytes);
 
     /// <summary>Replaces the state by a prepared state. That is quick if it <see cref="PreparedRestore.HasIndex"/>. Apply thread only.</summary>
     /// <exception cref="InvalidOperationException">The prepared state is older than the current state.</exception>
@@ -357,6 +350,29 @@ public sealed class EtcdStateMachine
     /// <summary>Whether the request changes what only a followed cluster may change: keys, leases, users or roles.</summary>
     public static bool IsRefusedByCopy(InternalRaftRequest request) => Admission.IsRefusedByCopy(request);
 
+    private static StateTables ParseTables(ReadOnlyMemory<byte> tables, ulong appliedIndex)
+    {
+        StateTables state = tables.IsEmpty
+            ? new StateTables { Format = TablesFormat, AppliedIndex = appliedIndex, CurrentRevision = 1 }
+            : StateTables.Parser.ParseFrom(tables.Span);
+        if (state.Format is not (TablesFormat or TablesFormatWithLimits))
+        {
+            throw new NotSupportedException($"The tables of the checkpoint have format {state.Format}; this version reads formats 1 and 2.");
+        }
+
+        return state.AppliedIndex == appliedIndex
+            ? state
+            : throw new InvalidOperationException($"The tables are of log index {state.AppliedIndex}, the checkpoint of {appliedIndex}.");
+    }
+
+    private PurgeReason FindPurgeReason()
+    {
+        ObsoleteCost cost = IndexSize.ObsoleteCostOf(this);
+        long freeDiskBytes = cost.DiskBytes > 0 ? _store.ReadFreeDiskBytes() : long.MaxValue;
+        var room = new PurgeRoom(IndexSize.IndexedBytesOf(this), IndexLimitBytes, _store.SizeInUseBytes, _quota.ToleratedDiskBytes, freeDiskBytes);
+        return PurgeRule.Decide(cost, room);
+    }
+
     private void LoadKeysAndLeases(PreparedRestore prepared, long nowMs)
     {
         Leases.Restore(prepared.TakeLeases(), nowMs, isExpiryHeld: Follow.WriteError is not null);
@@ -380,9 +396,7 @@ public sealed class EtcdStateMachine
                 }
 
                 Leases.Restore([], [], nowMs);
-                var restore = new PendingRestore(tables, this, maxIndexBytes: null);
-                _store.Scan(restore);
-                LoadKeysAndLeases(restore.Finish(_store), nowMs);
+                LoadKeysAndLeases(PendingRestore.Read(tables, this, _store, _maxRestoreBytes?.Invoke()), nowMs);
             }
             catch
             {
@@ -416,6 +430,9 @@ public sealed class StateMachineOptions
 
     /// <summary>Dates the entries of the <see cref="ChangeJournal"/>, in milliseconds since 1970; null for no journal.</summary>
     public Func<long>? JournalClockMs { get; init; }
+
+    /// <summary>Tells how much memory a restore may take before it reads the store again, without the deleted keys; null for no limit.</summary>
+    public Func<long>? MaxRestoreBytes { get; init; }
 
     /// <summary>Null for the defaults. They may differ between members.</summary>
     public WatchOptions? Watches { get; init; }

@@ -21,6 +21,9 @@ public static class IndexSize
     /// </summary>
     private const long VersionBytes = 80;
 
+    /// <summary>The part of <see cref="VersionBytes"/> that a record takes until it leaves the disk: the hash index and the address cache.</summary>
+    private const long StoredRecordBytes = 40;
+
     /// <summary>A revision with several changes. Most of it is needed only during a start.</summary>
     private const long TransactionBytes = 128;
 
@@ -29,15 +32,35 @@ public static class IndexSize
     /// <summary>The entries of a key in the tables of the leases, without the second copy of its name.</summary>
     private const long AttachedKeyBytes = 256;
 
-    public static long BytesOf(EtcdStateMachine machine)
-    {
-        KeyIndex index = machine.Kv.Index;
-        (int leases, int attachedKeys) = machine.Leases.RecentCounts;
+    public static long BytesOf(EtcdStateMachine machine) => IndexedBytesOf(machine) + ObsoleteCostOf(machine).MemoryBytes;
 
-        // A start also loads the obsolete records that a compaction has left on disk.
-        long versions = Math.Max(index.VersionCount, machine.Kv.Store.RecordCount);
-        return Sum(index, versions, machine.Kv.ChangeCounts.Count, leases, attachedKeys) + NoteBytesOf(machine);
+    /// <summary>The part of <see cref="BytesOf"/> that a purge does not free.</summary>
+    public static long IndexedBytesOf(EtcdStateMachine machine)
+    {
+        (int leases, int attachedKeys) = machine.Leases.RecentCounts;
+        return Sum(machine.Kv.Index, machine.Kv.ChangeCounts.Count, leases, attachedKeys) + NoteBytesOf(machine);
     }
+
+    /// <summary>A start indexes each obsolete record as a version, and each deleted key with its name, before it drops them.</summary>
+    public static ObsoleteCost ObsoleteCostOf(EtcdStateMachine machine)
+    {
+        MvccStore store = machine.Kv;
+        long records = Math.Max(0, store.Store.RecordCount - store.Index.VersionCount);
+        ObsoleteRecords left = store.Compactor.Left;
+        long startBytes = (records * VersionBytes) + (left.Deletions * KeyBytes) + left.DeletedNameBytes;
+        return new ObsoleteCost(left.DiskBytes, records * StoredRecordBytes, startBytes);
+    }
+
+    /// <summary>What counts against the memory for keys. Takes the lock of the store.</summary>
+    public static long ChargedBytesOf(EtcdStateMachine machine, long limitBytes) =>
+        ChargedIndexBytesOf(machine, limitBytes) + PurgeRule.ChargedBytesOf(ObsoleteCostOf(machine), limitBytes);
+
+    /// <summary>
+    /// <see cref="ChargedBytesOf"/> after a purge. The keys of a deletion at the compacted revision do not count: they stay until a
+    /// compaction after the next write, which the alarm would refuse.
+    /// </summary>
+    public static long ChargedIndexBytesOf(EtcdStateMachine machine, long limitBytes) =>
+        IndexedBytesOf(machine) - Math.Min(KeptDeletionBytesOf(machine), limitBytes / 4);
 
     /// <summary>The part of <see cref="BytesOf"/> for the notes of all revisions.</summary>
     public static long NoteBytesOf(EtcdStateMachine machine) => machine.Kv.Origins.Notes.Bytes;
@@ -52,7 +75,7 @@ public static class IndexSize
     }
 
     /// <summary>The part of <see cref="BytesOf"/> for keys that were deleted at the compacted revision. Only a later revision frees it.</summary>
-    public static long KeptDeletionBytesOf(EtcdStateMachine machine)
+    private static long KeptDeletionBytesOf(EtcdStateMachine machine)
     {
         MvccStore store = machine.Kv;
         using (store.Gate.Enter())
@@ -73,7 +96,7 @@ public static class IndexSize
 
     /// <summary>The same estimate for what a restore has read so far.</summary>
     internal static long RestoredBytesOf(StoreRestorer restorer, int leases) =>
-        Sum(restorer.Index, restorer.Index.VersionCount, restorer.TransactionCount, leases, restorer.Leases.Count);
+        Sum(restorer.Index, restorer.TransactionCount, leases, restorer.Leases.Count);
 
     /// <summary>The most that a record of a snapshot adds to the index. Each key has a record that creates it, or one that a compaction kept.</summary>
     internal static long MostBytesOf(in RevisionRecordView record, long compactedRevision)
@@ -85,10 +108,10 @@ public static class IndexSize
 
     internal static long BytesOfLeases(int leases) => leases * LeaseBytes;
 
-    private static long Sum(KeyIndex index, long versions, int transactions, int leases, int attachedKeys)
+    private static long Sum(KeyIndex index, int transactions, int leases, int attachedKeys)
     {
         long attachedBytes = attachedKeys == 0 ? 0 : attachedKeys * (AttachedKeyBytes + AverageNameBytes(index));
-        return (index.KeyCount * KeyBytes) + index.NameBytes + (versions * VersionBytes)
+        return (index.KeyCount * KeyBytes) + index.NameBytes + (index.VersionCount * VersionBytes)
             + (transactions * TransactionBytes) + (leases * LeaseBytes) + attachedBytes;
     }
 
@@ -106,7 +129,7 @@ public static class IndexSize
     private static long AverageNameBytes(KeyIndex index) => index.NameBytes / Math.Max(1, index.KeyCount);
 
     /// <summary>
-    /// The parts of <see cref="BytesOf"/> for current keys and for leases; the rest is history. One attached key for each lease counts
+    /// The parts of <see cref="IndexedBytesOf"/> for current keys and for leases; the rest is history. One attached key for each lease counts
     /// as part of that lease, because a lock or a registration is a lease with one key.
     /// </summary>
     public static (long KeyBytes, long LeaseBytes) CurrentBytesOf(EtcdStateMachine machine)

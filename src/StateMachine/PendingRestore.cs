@@ -15,7 +15,7 @@ public sealed class PendingRestore : IRevisionVisitor
     private readonly long _compactedRevision;
     private readonly StoreRestorer _restorer;
 
-    internal PendingRestore(StateTables tables, EtcdStateMachine machine, Func<long>? maxIndexBytes)
+    internal PendingRestore(StateTables tables, EtcdStateMachine machine, Func<long>? maxIndexBytes, DeletedKeys? deletedKeys = null)
     {
         long scheduledCompact = tables.HasScheduledCompactRevision ? tables.ScheduledCompactRevision : -1;
         long purgedCompact = tables.HasFinishedCompactRevision ? tables.FinishedCompactRevision : -1;
@@ -23,15 +23,42 @@ public sealed class PendingRestore : IRevisionVisitor
         _machine = machine;
         _maxIndexBytes = maxIndexBytes;
         _compactedRevision = Math.Max(scheduledCompact, purgedCompact);
-        _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), _compactedRevision, purgedCompact);
+        _restorer = new StoreRestorer(tables.AppliedIndex, Math.Max(1, tables.CurrentRevision), _compactedRevision, purgedCompact, deletedKeys);
         ExpectedIndexBytes = IndexSize.BytesOfLeases(tables.Leases.Count) + NoteBytes;
     }
 
     /// <summary>About what the index of the records so far will take, also if it is built only later.</summary>
     public long ExpectedIndexBytes { get; private set; }
 
+    /// <summary>The memory that this restore holds now, by <see cref="IndexSize"/>.</summary>
+    public long IndexBytes => IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) + NoteBytes;
+
     /// <summary>A leader of an earlier release has notes too, but does not count them. This member's own are then the best guess.</summary>
     private long NoteBytes => _tables.Origins is { NoteBytes: > 0 } origins ? origins.NoteBytes : IndexSize.NoteBytesOf(_machine);
+
+    /// <summary>
+    /// Reads a whole store. Its records come in any order, so a deleted key may be in the index until the end. If that takes too much memory,
+    /// the store is read twice more: first for the deletions, and then without their keys.
+    /// </summary>
+    /// <param name="maxBytes">The memory for the new index; null for no limit.</param>
+    internal static PreparedRestore Read(StateTables tables, EtcdStateMachine machine, IRevisionStore store, long? maxBytes)
+    {
+        bool isPurged = tables.FinishedCompactRevision >= tables.ScheduledCompactRevision;
+        long? bothIndexesBytes = isPurged ? null : IndexSize.BytesOf(machine) + maxBytes;
+        var restore = new PendingRestore(tables, machine, bothIndexesBytes is { } bytes ? () => bytes : null);
+        store.Scan(restore);
+        PreparedRestore prepared = restore.Finish(store);
+        if (prepared.HasIndex)
+        {
+            return prepared;
+        }
+
+        var deletedKeys = new DeletedKeys(restore._compactedRevision, restore._restorer.CompactedDeletionCount);
+        store.Scan(deletedKeys);
+        restore = new PendingRestore(tables, machine, maxIndexBytes: null, deletedKeys);
+        store.Scan(restore);
+        return restore.Finish(store);
+    }
 
     public void Visit(in RevisionRecordView record)
     {
@@ -60,7 +87,7 @@ public sealed class PendingRestore : IRevisionVisitor
     private void DropIndexIfTooLarge()
     {
         long roomBytes = _maxIndexBytes?.Invoke() ?? long.MaxValue;
-        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) + NoteBytes > roomBytes)
+        if (_restorer.HasIndex && IndexSize.BytesOf(_machine) + IndexBytes > roomBytes)
         {
             _restorer.DropIndex();
         }

@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Values;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Storage.Revisions;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Storage.Tests;
 
@@ -55,6 +56,30 @@ public sealed class BatchReadTests : IDisposable
         await lists;
     }
 
+    [Fact]
+    public void Appends_continue_while_a_list_is_at_records_from_disk()
+    {
+        using RevisionStore store = Fill();
+
+        // The first record is still in memory. The appends need more pages than the memory has.
+        Revision[] revisions = [new(Records + 1, 0), new(200, 0), new(2, 0)];
+        Task appends = Task.CompletedTask;
+        bool hasAppended = false;
+        store.Visit(revisions, new WaitingVisitor(revision: 2, () =>
+        {
+            appends = Task.Run(() =>
+            {
+                for (long main = Records + 2; main < Records + 100; main++)
+                {
+                    store.Append(OutlineTests.Record(main, valueBytes: 10_000));
+                }
+            });
+            hasAppended = SpinWait.SpinUntil(() => appends.IsCompleted, Patience.Long);
+        }));
+        SpinWait.SpinUntil(() => appends.IsCompleted);
+        Assert.True(hasAppended && appends.IsCompletedSuccessfully);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -94,5 +119,16 @@ public sealed class BatchReadTests : IDisposable
         }
 
         return store;
+    }
+
+    private sealed class WaitingVisitor(long revision, Action wait) : IKeyValueVisitor
+    {
+        public void Visit(in KeyValueView keyValue)
+        {
+            if (keyValue.ModRevision == revision)
+            {
+                wait();
+            }
+        }
     }
 }

@@ -23,7 +23,7 @@ public sealed class CompactionPlanTests
         CheckpointRange before = store.CurrentRange();
         static bool IsObsolete(Revision revision) => revision.Main < 1000 || revision.Main % 100 == 99;
 
-        CompactionResult result = store.Compact(IsObsolete, () => false, toleratedBytes: long.MaxValue);
+        CompactionResult result = store.Compact(IsObsolete, () => false, isLazy: true);
         long deleted = result.DeletedRecords;
         Assert.InRange(deleted, 960, 998);
         Assert.True(result.FirstPosition < result.ObsoleteEnd);
@@ -41,7 +41,7 @@ public sealed class CompactionPlanTests
     {
         using RevisionStore store = Fill(Records);
 
-        CompactionResult result = store.Compact(revision => revision.Main > liveRecords, () => false, toleratedBytes: long.MaxValue);
+        CompactionResult result = store.Compact(revision => revision.Main > liveRecords, () => false, isLazy: true);
         Assert.Equal(isMoved ? Records + 1 - liveRecords : 0, result.DeletedRecords);
     }
 
@@ -51,52 +51,25 @@ public sealed class CompactionPlanTests
         using RevisionStore store = Fill(Records);
         static bool IsObsolete(Revision revision) => revision.Main is > 1000 and < Records - 10;
 
-        Assert.Equal(985, store.Compact(IsObsolete, () => false, toleratedBytes: long.MaxValue).DeletedRecords);
-        Assert.Equal(4, store.Compact(IsObsolete, () => false, toleratedBytes: 0).DeletedRecords);
+        Assert.Equal(985, store.Compact(IsObsolete, () => false, isLazy: true).DeletedRecords);
+        Assert.Equal(4, store.Compact(IsObsolete, () => false).DeletedRecords);
     }
 
     [Theory]
-    [InlineData(8, 1, long.MaxValue, true)]
-    [InlineData(100, 30, long.MaxValue, false)]
-    [InlineData(100, 34, long.MaxValue, true)]
-    [InlineData(100, 3, 1000, false)]
-    [InlineData(100, 4, 1000, true)]
-    [InlineData(100, 1, 0, true)]
-    public void A_store_of_more_than_a_page_is_written_again_only_for_a_fair_share_or_a_purge(
-        int records, int obsolete, long toleratedBytes, bool isMoved)
+    [InlineData(8, 1, true, true)]
+    [InlineData(100, 30, true, false)]
+    [InlineData(100, 34, true, true)]
+    [InlineData(100, 1, false, true)]
+    public void A_store_of_more_than_a_page_is_written_again_only_for_a_fair_share_or_a_purge(int records, int obsolete, bool isLazy, bool isMoved)
     {
         using RevisionStore store = Fill(records);
         long end = store.CurrentRange().End;
         bool IsObsolete(Revision revision) => revision.Main >= records + 2 - obsolete;
 
-        CompactionResult result = store.Compact(IsObsolete, () => false, toleratedBytes: toleratedBytes);
+        CompactionResult result = store.Compact(IsObsolete, () => false, isLazy);
         Assert.Equal(isMoved ? obsolete : 0, result.DeletedRecords);
+        Assert.Equal(isMoved ? 0 : obsolete, Math.Round(result.Left.DiskBytes / 2000.0));
         Assert.Equal(isMoved, store.CurrentRange().End > end);
-    }
-
-    [Fact]
-    public void A_store_on_a_nearly_full_disk_keeps_no_obsolete_record()
-    {
-        using RevisionStore store = Fill(Records);
-        _disk.Capacity -= _disk.FreeBytes(Directory) - 1_500_000;
-        do
-        {
-            store.Compact(revision => revision.Main % 4 == 0, () => false, toleratedBytes: long.MaxValue);
-            Checkpoint(store);
-        }
-        while (store.IsCompactionPaused);
-
-        Assert.Equal(Records * 3 / 4, store.Scan().Count);
-    }
-
-    [Theory]
-    [InlineData(3_500_000, 500)]
-    [InlineData(4_000_000, 0)]
-    public void A_store_that_would_stay_larger_than_is_tolerated_keeps_no_obsolete_record(long toleratedBytes, int deletedRecords)
-    {
-        using RevisionStore store = Fill(Records - 2);
-        store.Append(OutlineTests.Record(Records, valueBytes: 10));
-        Assert.Equal(deletedRecords, store.Compact(revision => revision.Main % 4 == 0, () => false, toleratedBytes: toleratedBytes).DeletedRecords);
     }
 
     [Fact]
@@ -108,7 +81,7 @@ public sealed class CompactionPlanTests
             store.Append(OutlineTests.Record(main, valueBytes: 1));
         }
 
-        Assert.Equal((2 * Records) - 2, store.Compact(revision => revision.Main > Records + 1, () => false, toleratedBytes: long.MaxValue).DeletedRecords);
+        Assert.Equal((2 * Records) - 2, store.Compact(revision => revision.Main > Records + 1, () => false, isLazy: true).DeletedRecords);
     }
 
     [Fact]

@@ -29,7 +29,7 @@ public sealed class GentleDiskUseTests
 
         _disk.WaitedUntil = _disk.WrittenUntil;
         _disk.MostBytesAhead = 0;
-        Assert.Equal(1499, store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewClients()).DeletedRecords);
+        Assert.Equal(1499, store.Compact(revision => revision.Main % 2 == 0, () => false, isLazy: false, NewClients()).DeletedRecords);
         Assert.True(_disk.Waits > 100, $"only {_disk.Waits} waits");
         Assert.True(_disk.MostBytesAhead <= 4 * PageBytes, $"the disk was {_disk.MostBytesAhead} bytes behind");
         Assert.Equal(1499, store.Scan().Count);
@@ -76,7 +76,7 @@ public sealed class GentleDiskUseTests
         }
 
         _disk.FailsToWrite = true;
-        Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, long.MaxValue, toleratedBytes: 0, NewClients()));
+        Assert.Throws<StorageException>(() => store.Compact(revision => revision.Main % 2 == 0, () => false, isLazy: false, NewClients()));
         Assert.NotNull(failure);
     }
 

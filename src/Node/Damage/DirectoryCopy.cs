@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
@@ -30,8 +31,14 @@ internal static class DirectoryCopy
         }
 
         // The member's own limits are unknown. Requests are checked against them before they reach the log, with rare exceptions.
-        var machine = new EtcdStateMachine(
-            new StateMachineOptions { QuotaBytes = -1, MaxLearners = int.MaxValue, MemberId = identity.MemberId }, storage.Revisions);
+        var machineOptions = new StateMachineOptions
+        {
+            QuotaBytes = -1,
+            MaxLearners = int.MaxValue,
+            MemberId = identity.MemberId,
+            MaxRestoreBytes = static () => Ceilings.PoolOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
+        };
+        var machine = new EtcdStateMachine(machineOptions, storage.Revisions);
         machine.Restore(recovered.Checkpoint?.Tables ?? default, recovered.Checkpoint?.AppliedIndex ?? 0, nowMs: 0);
         Apply(machine, recovered.Entries.Where(entry => entry.Index <= recovered.HardState.Commit));
 

@@ -79,23 +79,32 @@ internal sealed class FullBackupService(BackupJobs backups) : BackgroundService
     }
 }
 
-internal sealed class ContinuousBackupService(BackupJobs backups, CompactionWorker compaction) : BackgroundService
+internal sealed class ContinuousBackupService : BackgroundService
 {
+    private readonly ContinuousBackup _backup;
+    private readonly CompactionWorker _compaction;
+
+    /// <summary>The host creates all services before it starts the node, which applies the compactions that it has missed before this one runs.</summary>
+    public ContinuousBackupService(BackupJobs backups, CompactionWorker compaction)
+    {
+        _backup = backups.Continuous!;
+        _compaction = compaction;
+        compaction.IsAwaitingBackup = () => _backup.DelaysCompaction;
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        ContinuousBackup backup = backups.Continuous!;
-        compaction.IsAwaitingBackup = () => backup.DelaysCompaction;
         try
         {
-            await backup.RunAsync(stoppingToken);
+            await _backup.RunAsync(stoppingToken);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            await backup.SaveLastChangesAsync();
+            await _backup.SaveLastChangesAsync();
         }
         finally
         {
-            compaction.IsAwaitingBackup = null;
+            _compaction.IsAwaitingBackup = null;
         }
     }
 }

@@ -194,7 +194,7 @@ internal sealed class WarmUp : IDisposable
             }
         }
 
-        public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes) => default;
+        public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy) => default;
     }
 
     /// <summary>The client's side of an HTTP/2 connection without a port. It does not read the responses.</summary>

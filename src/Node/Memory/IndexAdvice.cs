@@ -1,37 +1,34 @@
+using WebEtcd.Shared.Findings;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Memory;
 
 /// <summary>Names the largest part of the index, and says how to free its memory.</summary>
-/// <param name="LastSteps">The steps after the remedy that end the NOSPACE alarm.</param>
-internal sealed record IndexAdvice(string Cause, string Remedy, string LastSteps)
+internal sealed record IndexAdvice(string Cause, string Remedy)
 {
     private const string LargerLimit = "restart the members with a larger memory limit";
-    private const string Disarm = "Then run etcdctl alarm disarm.";
-    private const string DisarmAfterCompaction = $"Wait until the compaction has ended, or the alarm returns. {Disarm}";
 
-    public static IndexAdvice Keys { get; } = new(
-        "Current keys take the largest part.",
-        $"Delete keys you do not need and compact, or {LargerLimit}.",
-        DisarmAfterCompaction);
+    public static IndexAdvice Keys { get; } = new("Current keys take the largest part.", $"{SpaceAdvice.FreeSpace}, or {LargerLimit}.");
 
     public static IndexAdvice History { get; } = new(
         "Old versions and deleted keys take the largest part.",
-        $"Compact the history, or {LargerLimit}.",
-        DisarmAfterCompaction);
+        $"Compact the history and defragment, or {LargerLimit}.");
 
     public static IndexAdvice Leases { get; } = new(
         "Leases take the largest part.",
-        $"Fix the client that grants so many leases, and revoke them or let them expire. If you need them all, {LargerLimit}.",
-        Disarm);
+        $"Fix the client that grants so many leases, and revoke them or let them expire. If you need them all, {LargerLimit}.");
 
-    public string AlarmRemedy => $"{Remedy} {LastSteps}";
+    public static IndexAdvice Obsolete { get; } = new(
+        "Compacted records that are still on disk take a part of it.",
+        $"Defragment the members, which needs free disk space, or {LargerLimit}.");
+
+    public string AlarmRemedy => $"{Remedy} {SpaceAdvice.Disarm}";
 
     /// <summary>Takes no lock, so any thread may ask for each refused write.</summary>
     public static IndexAdvice For(EtcdStateMachine stateMachine)
     {
         (long keyBytes, long leaseBytes) = IndexSize.CurrentBytesOf(stateMachine);
-        long historyBytes = IndexSize.BytesOf(stateMachine) - keyBytes - leaseBytes;
+        long historyBytes = IndexSize.IndexedBytesOf(stateMachine) - keyBytes - leaseBytes;
         if (historyBytes > Math.Max(keyBytes, leaseBytes))
         {
             return History;

@@ -35,7 +35,7 @@ internal sealed partial class IndexMemory(
         get
         {
             long limitBytes = RecentSmallest.IndexLimitBytes;
-            return IndexSize.BytesOf(stateMachine) >= limitBytes && ChargedBytes(limitBytes) >= limitBytes;
+            return IndexSize.BytesOf(stateMachine) >= limitBytes && IndexSize.ChargedBytesOf(stateMachine, limitBytes) >= limitBytes;
         }
     }
 
@@ -44,7 +44,7 @@ internal sealed partial class IndexMemory(
     {
         get
         {
-            var advice = IndexAdvice.For(stateMachine);
+            IndexAdvice advice = AlarmAdvice;
             return EtcdErrors.NoSpace with { Detail = $"{CauseOf(RecentSmallest, advice)} {advice.AlarmRemedy}" };
         }
     }
@@ -55,7 +55,7 @@ internal sealed partial class IndexMemory(
         get
         {
             long limitBytes = FindSmallest().IndexLimitBytes;
-            long usedBytes = IndexSize.BytesOf(stateMachine);
+            long usedBytes = IndexSize.IndexedBytesOf(stateMachine);
             return usedBytes * 100 / limitBytes >= CompactionPercent
                 && IndexSize.HistoryBytesOf(stateMachine) > Math.Max(limitBytes - usedBytes, limitBytes / 32);
         }
@@ -75,6 +75,8 @@ internal sealed partial class IndexMemory(
 
     private long MaxWriteBytes => Math.Max(Ceilings.Step.LeastBytes, MaxRevisionBytes / CopiesOfWrite);
 
+    private IndexAdvice AlarmAdvice => PercentOf(RecentSmallest.IndexLimitBytes) < 100 ? IndexAdvice.Obsolete : IndexAdvice.For(stateMachine);
+
     /// <summary>For checks of each request, which must not look up the other members. <see cref="Observe"/> renews it.</summary>
     private MemberHeap RecentSmallest => _recentSmallest ?? FindSmallest();
 
@@ -91,16 +93,12 @@ internal sealed partial class IndexMemory(
     {
         MemberHeap smallest = FindSmallest();
         long limitBytes = smallest.IndexLimitBytes;
-
-        // ChargedBytes takes the lock of the store. It is never larger, so it matters only near the limit.
-        long allBytes = IndexSize.BytesOf(stateMachine);
-        bool isShort = allBytes * 100 / limitBytes >= CompactionPercent;
-        long usedBytes = isShort ? ChargedBytes(limitBytes) : allBytes;
-        long percent = usedBytes * 100 / limitBytes;
-        bool isFull = usedBytes >= limitBytes && !isLearner;
+        stateMachine.IndexLimitBytes = limitBytes;
+        long percent = PercentOf(limitBytes);
+        bool isFull = IsFull && !isLearner;
         if (isFull && !_isFullLogged)
         {
-            var advice = IndexAdvice.For(stateMachine);
+            IndexAdvice advice = AlarmAdvice;
             LogFull(limitBytes >> 20, smallest.Name, $"{advice.Cause} {advice.AlarmRemedy}");
         }
         else if (percent >= WarningPercent && !_isWarningLogged)
@@ -111,7 +109,6 @@ internal sealed partial class IndexMemory(
 
         _isFullLogged = isFull;
         _isWarningLogged = percent >= (_isWarningLogged ? CompactionPercent : WarningPercent);
-        stateMachine.Kv.IsShortOfMemory = isShort;
         return isFull;
     }
 
@@ -125,10 +122,7 @@ internal sealed partial class IndexMemory(
     public IEnumerable<Finding> FindProblems()
     {
         long limitBytes = FindSmallest().IndexLimitBytes;
-
-        // ChargedBytes takes the lock of the store, which a snapshot may hold while it reads the disk.
-        bool isNearLimit = IndexSize.BytesOf(stateMachine) * 100 / limitBytes >= WarningPercent;
-        long percent = isNearLimit ? ChargedBytes(limitBytes) * 100 / limitBytes : 0;
+        long percent = PercentOf(limitBytes);
         if (percent is >= WarningPercent and < 100)
         {
             var advice = IndexAdvice.For(stateMachine);
@@ -158,7 +152,7 @@ internal sealed partial class IndexMemory(
             return finding;
         }
 
-        var advice = IndexAdvice.For(stateMachine);
+        IndexAdvice advice = AlarmAdvice;
         Finding explained = finding with { Cause = CauseOf(smallest, advice), NextStep = advice.AlarmRemedy };
 
         // The busiest clients and folders are measured by their writes of keys, which say nothing about leases.
@@ -169,12 +163,14 @@ internal sealed partial class IndexMemory(
         $"The memory is full: keys, versions and leases take all {smallest.IndexLimitBytes >> 20} MiB that {smallest.Name} has for them. "
         + $"{advice.Cause} Reads and deletes still work.";
 
-    /// <summary>
-    /// What counts against the limit. The keys of a deletion at the compacted revision do not: they stay until a compaction after the
-    /// next write, which the alarm would refuse.
-    /// </summary>
-    private long ChargedBytes(long limitBytes) =>
-        IndexSize.BytesOf(stateMachine) - Math.Min(IndexSize.KeptDeletionBytesOf(stateMachine), limitBytes / 4);
+    /// <summary>How full the memory is without obsolete records. They cause no warning, because the member purges them itself.</summary>
+    private long PercentOf(long limitBytes)
+    {
+        // The charged size takes the lock of the store, which a snapshot may hold while it reads the disk. It is never larger, so it
+        // matters only near the limit.
+        long percent = IndexSize.IndexedBytesOf(stateMachine) * 100 / limitBytes;
+        return percent < CompactionPercent ? percent : IndexSize.ChargedIndexBytesOf(stateMachine, limitBytes) * 100 / limitBytes;
+    }
 
     private MemberHeap FindSmallest() => _recentSmallest = findHeaps().Where(heap => heap.Bytes > 0).MinBy(heap => heap.Bytes)!;
 

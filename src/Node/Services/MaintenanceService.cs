@@ -80,7 +80,7 @@ internal sealed class MaintenanceService(
         return response;
     }
 
-    /// <summary>Deletes all compacted values from the disk. Reads and writes continue meanwhile.</summary>
+    /// <summary>Deletes all compacted values and deletions from the disk. Reads and writes continue meanwhile.</summary>
     public async ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();

@@ -81,6 +81,7 @@ internal static class Recovery
                 MaxLearners = options.Cluster.MaxLearners,
                 MemberId = identity.MemberId,
                 JournalClockMs = options.Backups.IsContinuous ? () => clock.Time.GetUtcNow().ToUnixTimeMilliseconds() : null,
+                MaxRestoreBytes = () => Ceilings.PoolOf(memory.HeapBytes),
                 Watches = new WatchOptions
                 {
                     ProgressNotifyIntervalMs = (long)options.Watch.ProgressNotifyInterval.TotalMilliseconds,

@@ -9,11 +9,12 @@ namespace WebEtcd.Node.StateWorkers;
 
 /// <summary>
 /// Deletes the records of compacted revisions, on its own thread. Clients see a compaction before this starts. A run that a stop or crash interrupts continues after
-/// the next start.
+/// the next start. While it is idle, it checks every second whether a purge has become due.
 /// </summary>
 internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters meters, TimeProvider time, FailStop failStop) : IDisposable
 {
     private const int ReaderPollMs = 20;
+    private const int PurgePollMs = 1000;
     private static readonly TimeSpan StalledReaderTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxReaderWait = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MaxBackupWait = TimeSpan.FromSeconds(15);
@@ -57,7 +58,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
         return WaitUntilAsync(() => stateMachine.Kv.FinishedCompactRevision >= revision, cancellation);
     }
 
-    /// <summary>Deletes all values of the compactions accepted before the call, including those that these compactions have left in the store.</summary>
+    /// <summary>Deletes all obsolete records of the compactions accepted before the call, including those that these compactions have left in the store.</summary>
     public Task PurgeAsync(CancellationToken cancellation)
     {
         long revision = stateMachine.Kv.RequestPurge();
@@ -66,7 +67,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
             _ = Request();
         }
 
-        return WaitUntilAsync(() => stateMachine.Kv.PurgedCompactRevision >= revision, cancellation);
+        return WaitUntilAsync(() => stateMachine.Kv.HasPurged(revision), cancellation);
     }
 
     /// <summary>Keeps all records until the result is disposed. Returns after a current run has stopped; that run continues later.</summary>
@@ -193,16 +194,21 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 
     private bool WaitForRequest()
     {
-        lock (_lock)
+        // The check may wait for the disk, so it runs without the lock.
+        for (bool isPurgeDue = false; ; isPurgeDue = !_isStopping && !_isRunRequested && stateMachine.Kv.IsPurgeDue)
         {
-            while ((!_isRunRequested || _holdCount > 0) && !_isStopping)
+            lock (_lock)
             {
-                Monitor.Wait(_lock);
-            }
+                _isRunRequested |= isPurgeDue;
+                if (_isStopping || (_isRunRequested && _holdCount == 0))
+                {
+                    _isRunRequested = false;
+                    _isRunning = !_isStopping;
+                    return !_isStopping;
+                }
 
-            _isRunRequested = false;
-            _isRunning = !_isStopping;
-            return !_isStopping;
+                Monitor.Wait(_lock, PurgePollMs);
+            }
         }
     }
 

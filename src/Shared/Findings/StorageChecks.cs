@@ -59,8 +59,7 @@ internal static class StorageChecks
             FindingCodes.NoSpace,
             "No space: writes are refused",
             $"The store of {members} has reached its quota, or its disk or memory was full. Reads and deletes still work.",
-            "Delete keys you do not need, compact and defragment. Or restart the members with a larger --quota-backend-bytes, "
-            + "or with more disk or memory if their log says that it was full. Then run etcdctl alarm disarm.")
+            SpaceAdvice.NoSpace)
         {
             Blames = Blame.Growth,
         },

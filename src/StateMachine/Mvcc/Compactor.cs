@@ -6,12 +6,16 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// <summary>
 /// Deletes the records of compacted revisions. A compaction is accepted on the apply thread (<see cref="MvccStore.Compact"/>), and marked as scheduled in the
 /// tables of the next checkpoint. It is <i>finished</i> when it has run here, and <i>purged</i> when its last obsolete value has left the store, which may take
-/// several later compactions. The tables name the last purged compaction, so a later one runs again after a restart.
+/// several later compactions. The tables name the last purged compaction, so a later one runs again after a restart. The store is <i>clean</i>
+/// when the obsolete deletions are gone too. A purge makes it so, on request or when <see cref="PurgeRule"/> demands it.
 /// </summary>
 internal sealed class Compactor(MvccStore store)
 {
     private long _finishedRevision = -1;
     private long _purgedRevision = -1;
+    private long _cleanRevision = -1;
+
+    /// <summary>The compaction up to which a caller wants the store clean; -1 if no request is open.</summary>
     private long _requestedPurge = -1;
     private long _deletionLimit = -1;
     private long _incompleteRevision = -1;
@@ -20,6 +24,14 @@ internal sealed class Compactor(MvccStore store)
 
     /// <summary>The first finished compaction after the purged one, and the position after its last obsolete record. Guarded by the store's lock.</summary>
     private (long Revision, long ObsoleteEnd)? _nextPurge;
+
+    /// <summary>Applies <see cref="PurgeRule"/>. May block on the disk.</summary>
+    public Func<PurgeReason> FindPurgeReason { get; set; } = static () => PurgeReason.None;
+
+    /// <summary>
+    /// The obsolete records that the last pass over the store has left; empty after a restore. Only the compaction thread gets a consistent value.
+    /// </summary>
+    public ObsoleteRecords Left { get; private set; }
 
     public long FinishedRevision => Volatile.Read(ref _finishedRevision);
 
@@ -35,20 +47,31 @@ internal sealed class Compactor(MvccStore store)
     /// <summary>Increases when a restore replaces the store.</summary>
     public int Generation => Volatile.Read(ref _generation);
 
-    public bool IsPending => FinishedRevision < store.CompactedRevision || IsPurgeRequested;
+    public bool IsPending => FinishedRevision < store.CompactedRevision || RequestedPurge >= 0 || Volatile.Read(ref _pausedRevision) > 0;
+
+    public bool IsPurgeDue => !IsPending && NeedsPurge(FinishedRevision);
 
     public bool IsAwaitingCheckpoint => FinishedRevision >= Volatile.Read(ref _deletionLimit) && FinishedRevision < store.CompactedRevision;
 
-    private bool IsPurgeRequested => PurgedRevision < Volatile.Read(ref _requestedPurge);
+    private long RequestedPurge => Volatile.Read(ref _requestedPurge);
+
+    private long CleanRevision => Volatile.Read(ref _cleanRevision);
 
     public long RequestPurge()
     {
         using (store.Gate.Enter())
         {
-            Volatile.Write(ref _requestedPurge, store.CompactedRevision);
-            return _requestedPurge;
+            if (CleanRevision < store.CompactedRevision)
+            {
+                Volatile.Write(ref _requestedPurge, store.CompactedRevision);
+            }
+
+            return store.CompactedRevision;
         }
     }
+
+    /// <summary>A snapshot resets the clean revision, but does not reopen a request.</summary>
+    public bool HasPurged(long revision) => RequestedPurge < 0 || CleanRevision >= revision;
 
     /// <summary>Allows the deletion of records of compactions up to this revision. Called after the tables that name the compaction were serialized.</summary>
     public void AllowDeletionUpTo(long scheduledRevision) => Volatile.Write(ref _deletionLimit, scheduledRevision);
@@ -58,8 +81,10 @@ internal sealed class Compactor(MvccStore store)
     {
         Volatile.Write(ref _generation, _generation + 1);
         IncompleteRevision = scheduledRevision;
-        _pausedRevision = 0;
+        Left = default;
         _nextPurge = null;
+        Volatile.Write(ref _pausedRevision, 0);
+        Volatile.Write(ref _cleanRevision, -1);
         Volatile.Write(ref _deletionLimit, scheduledRevision);
         Volatile.Write(ref _finishedRevision, purgedRevision);
         Volatile.Write(ref _purgedRevision, purgedRevision);
@@ -81,9 +106,8 @@ internal sealed class Compactor(MvccStore store)
             }
         }
 
-        // A requested purge of a later compaction covers this one too.
-        bool mustPurge = IsPurgeRequested && Volatile.Read(ref _requestedPurge) <= revision;
-        if (revision <= FinishedRevision && !mustPurge && _pausedRevision == 0)
+        bool hasRunBefore = revision <= FinishedRevision;
+        if (hasRunBefore && _pausedRevision == 0 && !NeedsPurge(revision))
         {
             return !IsPending;
         }
@@ -101,31 +125,49 @@ internal sealed class Compactor(MvccStore store)
 
         store.Origins.Compact(revision, CollectionsMarshal.AsSpan(kept), store.Store.CreatePace());
 
-        // The record of a deletion stays until a compaction after it is purged. Records go in any order, so an older record of the key could otherwise stay without
-        // its deletion, and the key would exist again after a restart.
-        long toleratedBytes = mustPurge || store.IsShortOfMemory ? 0 : store.ToleratedBytes;
-        CompactionResult result = store.Store.Compact(
-            record => !IsStoreReplaced() && IsObsolete(record, revision, kept), () => IsStoreReplaced() || shouldStop(), PurgedRevision - 1, toleratedBytes);
+        // The rule decides on what a lazy pass has left. A purge needs a second pass if the store had to keep some deletions.
+        bool isLazy = !hasRunBefore && !IsPurgeRequested(revision);
+        do
+        {
+            CompactionResult result = store.Store.Compact(
+                record => !IsStoreReplaced() && IsObsolete(record, revision, kept), () => IsStoreReplaced() || shouldStop(), isLazy);
+            if (!TryEndPass(revision, generation, result, shouldStop()))
+            {
+                return false;
+            }
 
-        bool isStopped = shouldStop();
+            isLazy = false;
+        }
+        while (NeedsPurge(revision));
+
+        return !IsPending;
+    }
+
+    /// <summary>A requested purge of a later compaction covers this one too, so it does not count.</summary>
+    private bool IsPurgeRequested(long revision) => RequestedPurge is >= 0 and long requested && requested <= revision;
+
+    private bool NeedsPurge(long revision) => CleanRevision < revision && (IsPurgeRequested(revision) || FindPurgeReason() != PurgeReason.None);
+
+    private bool TryEndPass(long revision, int generation, CompactionResult result, bool isStopped)
+    {
         using (store.Gate.Enter())
         {
-            if (IsStoreReplaced())
+            if (_generation != generation)
             {
                 return false;
             }
 
             // A paused compaction of the store continues where it stopped, so the next run must use the same revision.
-            _pausedRevision = store.Store.IsCompactionPaused ? revision : 0;
-            if (isStopped || _pausedRevision > 0)
+            bool isPaused = store.Store.IsCompactionPaused;
+            Volatile.Write(ref _pausedRevision, isPaused ? revision : 0);
+            if (isStopped || isPaused)
             {
                 return false;
             }
 
             Finish(revision, result);
+            return true;
         }
-
-        return !IsPending;
     }
 
     private void Finish(long revision, CompactionResult result)
@@ -139,6 +181,13 @@ internal sealed class Compactor(MvccStore store)
         {
             Volatile.Write(ref _purgedRevision, _nextPurge?.Revision ?? _purgedRevision);
             _nextPurge = (revision, result.ObsoleteEnd);
+        }
+
+        Left = result.Left;
+        if (PurgedRevision == revision && Left.DiskBytes == 0)
+        {
+            Volatile.Write(ref _cleanRevision, revision);
+            Volatile.Write(ref _requestedPurge, _requestedPurge <= revision ? -1 : _requestedPurge);
         }
 
         Volatile.Write(ref _finishedRevision, revision);

@@ -58,8 +58,18 @@ public interface IChecksumVisitor
 
 /// <summary>The result of <see cref="IRevisionStore.Compact"/>. A store deletes records in the order of their positions, which only increase.</summary>
 /// <param name="FirstPosition">The records before this position are gone.</param>
-/// <param name="ObsoleteEnd">All records that this compaction could delete are gone as soon as <paramref name="FirstPosition"/> has reached this position.</param>
-public readonly record struct CompactionResult(long DeletedRecords, long FirstPosition = 0, long ObsoleteEnd = 0);
+/// <param name="ObsoleteEnd">All obsolete values are gone as soon as <paramref name="FirstPosition"/> has reached this position.</param>
+/// <param name="Left">The obsolete records that are still in the store. Incomplete if the compaction was stopped or paused.</param>
+public readonly record struct CompactionResult(long DeletedRecords, long FirstPosition = 0, long ObsoleteEnd = 0, ObsoleteRecords Left = default);
+
+/// <summary>The size of some obsolete records.</summary>
+/// <param name="Deletions">The number of deletions among them.</param>
+/// <param name="DeletedNameBytes">The length of the keys of these deletions.</param>
+public readonly record struct ObsoleteRecords(long DiskBytes, long Deletions = 0, long DeletedNameBytes = 0)
+{
+    public ObsoleteRecords Plus(ObsoleteRecords other) =>
+        new(DiskBytes + other.DiskBytes, Deletions + other.Deletions, DeletedNameBytes + other.DeletedNameBytes);
+}
 
 /// <summary>
 /// Stores the values of all revisions. The key index in memory contains the revisions of each key, and this store contains the values. <see cref="Append"/> is
@@ -104,13 +114,11 @@ public interface IRevisionStore
     /// <summary>
     /// Deletes the records for which <paramref name="isObsolete"/> is true. Runs on a background thread, in parallel with reads and writes. The predicate must be
     /// thread-safe, and must not return false for a record after it returned true. The run ends early when <paramref name="shouldStop"/> is true, and may then
-    /// leave any obsolete records.
+    /// leave any obsolete records. But a deletion never goes before an older value of its key, or the key would exist again after a restart.
+    /// Deletions that stay for this reason go with the next run.
     /// </summary>
-    /// <param name="lastDeletion">Records of deletions after this revision stay, even if they are obsolete.</param>
-    /// <param name="toleratedBytes">
-    /// Obsolete records may stay if many others would have to be moved to delete them. Few stay in a store larger than this, and none with 0.
-    /// </param>
-    CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0);
+    /// <param name="isLazy">Obsolete records may stay if many others would have to be moved to delete them.</param>
+    CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy = false);
 
     /// <summary>
     /// True if the last <see cref="Compact"/> stopped for lack of disk space, or did not begin since the store is being replaced. Call it again for the same records after the
@@ -135,4 +143,10 @@ public interface IRevisionStore
     long RecordCount => 0;
 
     long SizeBytes { get; }
+
+    /// <summary>The part of <see cref="SizeBytes"/> that no compaction has freed.</summary>
+    long SizeInUseBytes => SizeBytes;
+
+    /// <summary>Asks the disk, so it may block. Returns <see cref="long.MaxValue"/> if the answer is not known.</summary>
+    long ReadFreeDiskBytes() => long.MaxValue;
 }

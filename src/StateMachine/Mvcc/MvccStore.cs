@@ -68,7 +68,7 @@ public sealed class MvccStore : IEventHistory
     /// <summary>Revision of the last compaction that <see cref="CompactPhysically"/> has run to its end; -1 before the first such compaction.</summary>
     public long FinishedCompactRevision => Compactor.FinishedRevision;
 
-    /// <summary>Revision of the last compaction whose obsolete values are all deleted from the store; -1 before the first. Records of deletions go later.</summary>
+    /// <summary>Revision of the last compaction whose obsolete values are all deleted from the store; -1 before the first. Some deletions may stay.</summary>
     public long PurgedCompactRevision => Compactor.PurgedRevision;
 
     /// <summary>True while <see cref="CompactPhysically"/> still has to delete records of an accepted compaction.</summary>
@@ -77,11 +77,10 @@ public sealed class MvccStore : IEventHistory
     /// <summary>True if <see cref="CompactPhysically"/> must wait for a checkpoint, because no checkpoint contains the compaction yet.</summary>
     public bool IsCompactionAwaitingCheckpoint => Compactor.IsAwaitingCheckpoint;
 
-    /// <summary>Compactions leave few obsolete records in a store that would then be larger than this.</summary>
-    internal long ToleratedBytes { get; set; } = long.MaxValue;
-
-    /// <summary>While true, compactions leave no obsolete records, however small the store is on disk: each of them takes memory.</summary>
-    public bool IsShortOfMemory { get; set; }
+    /// <summary>
+    /// True if <see cref="PurgeRule"/> wants <see cref="CompactPhysically"/> to run although no compaction is pending. May block on the disk.
+    /// </summary>
+    public bool IsPurgeDue => Compactor.IsPurgeDue;
 
     /// <summary>Guards everything that readers share with the apply thread, except <see cref="CurrentRevision"/> and <see cref="CompactedRevision"/>.</summary>
     internal StoreLock Gate { get; } = new();
@@ -119,16 +118,19 @@ public sealed class MvccStore : IEventHistory
     /// <summary>
     /// Deletes the records of compacted revisions, which is the slow part of a compaction. Call it on one background thread; reads and writes continue
     /// meanwhile. It executes only the compactions in the last serialized tables, because a checkpoint without the deleted records must name the compaction
-    /// that deleted them. In a large store some records stay until it is worth moving their neighbours, unless <see cref="RequestPurge"/> was called.
+    /// that deleted them. In a large store some records stay until it is worth moving their neighbours, unless a purge is requested or due.
     /// </summary>
     /// <returns>True if no compaction is pending; false if this compaction was stopped or must wait, or a newer compaction is pending.</returns>
     public bool CompactPhysically(Func<bool> shouldStop) => Compactor.Run(shouldStop);
 
     /// <summary>
-    /// Makes <see cref="CompactPhysically"/> delete all values of the compactions so far, however many other records it has to move. Returns the revision that
-    /// <see cref="PurgedCompactRevision"/> will reach.
+    /// Makes <see cref="CompactPhysically"/> delete all obsolete records of the compactions so far, however many other records it has to move.
+    /// Returns the revision for <see cref="HasPurged"/>.
     /// </summary>
     public long RequestPurge() => Compactor.RequestPurge();
+
+    /// <summary>Whether the purge for which <see cref="RequestPurge"/> has returned this revision is complete.</summary>
+    public bool HasPurged(long revision) => Compactor.HasPurged(revision);
 
     /// <summary>True while large ranges are read at compacted revisions. <see cref="CompactPhysically"/> does nothing until these reads end.</summary>
     public bool IsCompactionHeldByReaders

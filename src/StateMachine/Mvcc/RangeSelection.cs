@@ -25,7 +25,7 @@ internal sealed class RangeSelection
     private readonly long _limit;
     private readonly List<Candidate> _first = [];
     private readonly List<Revision> _revisions = [];
-    private readonly RecordCopies _copies = new();
+    private readonly RecordCopies _copies;
 
     /// <summary>Replaces <see cref="_first"/> when more keys pass than the limit. Its top is the last key of the result.</summary>
     private PriorityQueue<Candidate, Candidate>? _best;
@@ -38,6 +38,7 @@ internal sealed class RangeSelection
         _request = request;
         _meter = meter;
         _limit = request.Limit > 0 ? request.Limit : long.MaxValue;
+        _copies = new RecordCopies(keepsAll: request.Limit <= 0 && !RangeOrdering.HasFilters(request));
     }
 
     /// <summary>Whether the limit has left out a key that passed the filters.</summary>
@@ -179,22 +180,45 @@ internal sealed class RangeSelection
     /// <param name="Position">Grows in key order.</param>
     private sealed record Candidate(RangeHit Hit, KeyValue? Record, long Position);
 
-    private sealed class RecordCopies : IKeyValueVisitor
+    /// <param name="keepsAll">
+    /// Whether the result has all records. They then share arrays, which the garbage collector handles faster. Otherwise one kept record
+    /// would hold the memory of dropped ones.
+    /// </param>
+    private sealed class RecordCopies(bool keepsAll) : IKeyValueVisitor
     {
+        private const int MaxArrayBytes = 256 << 10;
+
+        private Memory<byte> _free;
+        private int _arrayBytes;
+
         public List<KeyValue> Records { get; } = [];
 
         public void Visit(in KeyValueView keyValue)
         {
-            byte[] bytes = [.. keyValue.Key, .. keyValue.Value];
+            int length = keyValue.Key.Length + keyValue.Value.Length;
+            if (_free.Length < length)
+            {
+                _arrayBytes = Math.Max(length, keepsAll ? Math.Min(2 * _arrayBytes, MaxArrayBytes) : 0);
+                _free = GC.AllocateUninitializedArray<byte>(_arrayBytes);
+            }
+
             Records.Add(new KeyValue
             {
-                Key = UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(0, keyValue.Key.Length)),
-                Value = UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(keyValue.Key.Length)),
+                Key = Copy(keyValue.Key),
+                Value = Copy(keyValue.Value),
                 CreateRevision = keyValue.CreateRevision,
                 ModRevision = keyValue.ModRevision,
                 Version = keyValue.Version,
                 Lease = keyValue.Lease,
             });
+        }
+
+        private ByteString Copy(ReadOnlySpan<byte> bytes)
+        {
+            Memory<byte> copy = _free[..bytes.Length];
+            _free = _free[bytes.Length..];
+            bytes.CopyTo(copy.Span);
+            return UnsafeByteOperations.UnsafeWrap(copy);
         }
     }
 }

@@ -10,7 +10,9 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// <param name="currentRevision">Revision of the checkpoint.</param>
 /// <param name="scheduledCompact">Revision of the last accepted compaction, up to which records may be missing; -1 if there was no compaction.</param>
 /// <param name="purgedCompact">Revision of the last compaction whose obsolete values are all deleted; -1 before the first such compaction.</param>
-internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, long scheduledCompact, long purgedCompact) : IRevisionVisitor
+/// <param name="deletedKeys">If given, the records of these keys are skipped. Otherwise they take memory until <see cref="Finish"/>.</param>
+internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, long scheduledCompact, long purgedCompact, DeletedKeys? deletedKeys)
+    : IRevisionVisitor
 {
     private const long RevisionOfNewStore = 1;
 
@@ -29,6 +31,9 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
 
     /// <summary>Number of revisions with several changes.</summary>
     public int TransactionCount => _changeCounts.Count;
+
+    /// <summary>Number of deletions before the last compaction.</summary>
+    public int CompactedDeletionCount { get; private set; }
 
     /// <summary>The lease of each key that has a lease.</summary>
     public IReadOnlyDictionary<ByteString, long> Leases => _leases;
@@ -93,11 +98,12 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
 
     public void Visit(in RevisionRecordView record)
     {
+        CompactedDeletionCount += record.IsTombstone && record.Revision.Main < scheduledCompact ? 1 : 0;
         if (OriginRecords.IsOriginBlock(record.Revision))
         {
             _originBlocks.Add(record.Revision);
         }
-        else if (record.RaftIndex <= appliedIndex && !IsPurgedDeletion(record))
+        else if (record.RaftIndex <= appliedIndex && !IsPurgedDeletion(record) && deletedKeys?.Contains(record) != true)
         {
             Add(record);
         }
@@ -137,7 +143,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         var revision = new KeptRevision(
             record.Revision.Main, sub, record.IsTombstone, size, KeyValueWire.CountsBytes(record.CreateRevision, record.Version, record.Lease));
         _sizeInUseBytes += size;
-        if (sub is > 0 and < CopiedRecordWriter.FirstCompactedDeletion)
+        if (sub is > 0 and < CopiedRecordWriter.FirstCompactedDeletion && revision.Main >= scheduledCompact)
         {
             _changeCounts[revision.Main] = Math.Max(_changeCounts.GetValueOrDefault(revision.Main), sub + 1);
         }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Storage.Bolt;
 
@@ -32,19 +33,7 @@ internal static class BoltFormat
     /// <summary>The value for a file without a freelist: all unreferenced pages are free. etcd writes its files this way.</summary>
     internal const ulong NoFreelist = ulong.MaxValue;
 
-    private const ulong FnvOffset = 14695981039346656037;
-    private const ulong FnvPrime = 1099511628211;
-
-    internal static ulong ChecksumOf(ReadOnlySpan<byte> metaPage)
-    {
-        ulong hash = FnvOffset;
-        foreach (byte value in metaPage[PageHeaderBytes..(MetaEnd - sizeof(ulong))])
-        {
-            hash = (hash ^ value) * FnvPrime;
-        }
-
-        return hash;
-    }
+    internal static ulong ChecksumOf(ReadOnlySpan<byte> metaPage) => Fnv1a.Compute(metaPage[PageHeaderBytes..(MetaEnd - sizeof(ulong))]);
 
     internal static void WritePageHeader(Span<byte> page, ulong number, ushort pageType, int elements, int furtherPages)
     {

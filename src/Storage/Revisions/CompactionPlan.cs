@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Storage.Revisions;
 
@@ -11,9 +12,6 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     /// <summary>A compaction moves up to this many live bytes to free one. So obsolete records that stay take less than half the space of the live ones.</summary>
     private const int MovedPerFreedByte = 2;
 
-    /// <summary>The same limit if the store is larger than is tolerated. Its live records alone may make it so.</summary>
-    private const int UrgentlyMovedPerFreedByte = 32;
-
     /// <summary>Up to this many records of a step are read one by one.</summary>
     private const int MaxSingleReads = 16;
 
@@ -21,6 +19,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     private readonly CompactionRule _rule;
     private readonly long _begin;
     private readonly Step[] _steps;
+    private readonly DeletionOrder _deletions;
     private (Revision Revision, int Step) _lastObsolete;
     private bool _isOutline;
 
@@ -28,6 +27,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     {
         (_layout, _rule, _begin) = (layout, rule, begin);
         _steps = new Step[NumberOf(end) + 1];
+        _deletions = new DeletionOrder(layout);
         ObsoleteEnd = begin;
     }
 
@@ -37,10 +37,14 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     /// <summary>The address after the last obsolete record.</summary>
     internal long ObsoleteEnd { get; private set; }
 
+    /// <summary>The obsolete records after <see cref="End"/>, and those that the compaction has moved so far.</summary>
+    internal ObsoleteRecords Left { get; private set; }
+
     /// <summary>Reads the files of a range, or their outlines. Returns null if <paramref name="shouldStop"/>, which is called before each file, became true.</summary>
     /// <param name="end">The log must be on disk up to this address.</param>
-    /// <param name="toleratedBytes">A larger log is compacted for a smaller gain. With 0, no obsolete record stays.</param>
-    internal static CompactionPlan? Make(RevisionDevice device, RevisionLayout layout, CompactionRule rule, long begin, long end, long toleratedBytes, Func<bool> shouldStop)
+    /// <param name="isLazy">If false, the compaction goes to the last obsolete record, whatever that costs.</param>
+    internal static CompactionPlan? Make(
+        RevisionDevice device, RevisionLayout layout, CompactionRule rule, long begin, long end, bool isLazy, Func<bool> shouldStop)
     {
         var plan = new CompactionPlan(layout, rule, begin, end);
         var outline = new Outline();
@@ -62,7 +66,8 @@ internal sealed class CompactionPlan : ILogRecordVisitor
             }
         }
 
-        plan.ChooseEnd(toleratedBytes, device.FreeBytes);
+        plan._deletions.Finish();
+        plan.ChooseEnd(isLazy);
         return plan;
     }
 
@@ -71,34 +76,38 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     internal IEnumerable<(long Begin, long End)> RangesToRead(long begin, long end, out int skippedRecords)
     {
         Step step = _steps[NumberOf(begin)];
-        bool isSparse = (step.ToRead?.Count ?? 0) <= MaxSingleReads && step.ObsoleteEnd <= end;
-        skippedRecords = isSparse ? step.ObsoleteRecords : 0;
+        bool mayKeepDeletion = step.Obsolete.Deletions > 0 && _deletions.KeepsAny;
+        bool isSparse = (step.ToRead?.Count ?? 0) <= MaxSingleReads && step.ObsoleteEnd <= end && !mayKeepDeletion;
+        skippedRecords = isSparse ? step.ObsoleteCount : 0;
         return isSparse ? (step.ToRead ?? []).Where(record => record.Begin < end) : [(begin, end)];
     }
 
     /// <summary>Whether one of the records that are read singly begins at this address.</summary>
     internal bool HasRecordAt(long address) => _steps[NumberOf(address)].ToRead?.Exists(record => record.Begin == address) == true;
 
+    /// <summary>Whether an obsolete record is a deletion that must stay; see <see cref="DeletionOrder"/>.</summary>
+    internal bool KeepsDeletion(in LogRecord record) => record.Key.Part == 0 && _deletions.Keeps(record.Value);
+
+    /// <summary>Call it for each obsolete record that is moved.</summary>
+    internal void CountAsLeft(in LogRecord record) => Left = Left.Plus(Measure(record));
+
     void ILogRecordVisitor.Visit(long address, in LogRecord record)
     {
         RevisionKey key = record.Key;
-        int bytes = LogRecord.SizeOf(LogRecord.ValueBytesOf(record.Bytes));
-        bool mayDrop = _rule.MayDrop(key, record.Value);
+        int bytes = BytesOf(record);
+        bool isObsolete = _rule.IsObsolete(key.Revision);
         ref Step step = ref _steps[NumberOf(address)];
 
         // Whether a later part is dropped is decided when it is read.
-        if ((!mayDrop || key.Part > 0) && (step.ToRead ??= []).Count <= MaxSingleReads)
+        if ((!isObsolete || key.Part > 0) && (step.ToRead ??= []).Count <= MaxSingleReads)
         {
             step.ToRead.Add((address, address + bytes));
         }
 
-        if (!mayDrop)
+        if (!isObsolete)
         {
-            // Obsolete deletions do not count as live. A deletion stays until the older records of its key are gone, so it must not keep a compaction from dropping these records.
-            bool isLive = key.Part > 0 || !RevisionCodec.IsDeletion(record.Value) || !_rule.IsObsolete(key.Revision);
-            step.KeptBytes += bytes;
-            step.LiveBytes += isLive ? bytes : 0;
-            step.LiveRecords += isLive && key.Part == 0 ? 1 : 0;
+            step.LiveBytes += bytes;
+            step.LiveCount += key.Part == 0 ? 1 : 0;
             return;
         }
 
@@ -108,8 +117,13 @@ internal sealed class CompactionPlan : ILogRecordVisitor
             _rule.ThrowIfDamaged(key, record.Value);
         }
 
-        step.ObsoleteBytes += bytes;
-        step.ObsoleteRecords += key.Part == 0 ? 1 : 0;
+        if (key.Part == 0)
+        {
+            _deletions.Add(key.Revision.Main, record.Value);
+            step.ObsoleteCount++;
+        }
+
+        step.Obsolete = step.Obsolete.Plus(Measure(record));
         ObsoleteEnd = address + bytes;
         if (key.Part == 0 || key.Revision != _lastObsolete.Revision)
         {
@@ -123,20 +137,25 @@ internal sealed class CompactionPlan : ILogRecordVisitor
         }
     }
 
-    private void ChooseEnd(long toleratedBytes, long freeDiskBytes)
+    private static int BytesOf(in LogRecord record) => LogRecord.SizeOf(LogRecord.ValueBytesOf(record.Bytes));
+
+    private static ObsoleteRecords Measure(in LogRecord record) => record.Key.Part == 0 && RevisionCodec.IsDeletion(record.Value)
+        ? new ObsoleteRecords(BytesOf(record), Deletions: 1, RevisionCodec.KeyBytes(record.Value))
+        : new ObsoleteRecords(BytesOf(record));
+
+    private void ChooseEnd(bool isLazy)
     {
         // The number of obsolete records counts too, because each one delays a start.
         int worthwhileSteps = Math.Max(
-            CountBestSteps(step => (MovedPerFreedByte * step.ObsoleteBytes) - step.LiveBytes), CountBestSteps(step => step.ObsoleteRecords - step.LiveRecords));
+            CountBestSteps(step => (MovedPerFreedByte * step.Obsolete.DiskBytes) - step.LiveBytes),
+            CountBestSteps(step => step.ObsoleteCount - step.LiveCount));
         Step[] rest = _steps[worthwhileSteps..(NumberOf(ObsoleteEnd - 1) + 1)];
-        long leftBytes = rest.Sum(step => step.ObsoleteBytes);
-        long movedBytes = rest.Sum(step => step.KeptBytes);
-        bool isQuick = movedBytes <= _layout.PageBytes;
-        bool isTooLarge = _steps.Sum(step => step.KeptBytes) + leftBytes > toleratedBytes;
-        bool needsSpace = toleratedBytes == 0
-            || freeDiskBytes < 2 * leftBytes
-            || (isTooLarge && movedBytes <= UrgentlyMovedPerFreedByte * leftBytes);
-        End = isQuick || needsSpace ? ObsoleteEnd : worthwhileSteps > 0 ? _steps[worthwhileSteps - 1].ObsoleteEnd : _begin;
+        bool isQuick = rest.Sum(step => step.LiveBytes) <= _layout.PageBytes;
+        End = isQuick || !isLazy ? ObsoleteEnd : worthwhileSteps > 0 ? _steps[worthwhileSteps - 1].ObsoleteEnd : _begin;
+        if (End < ObsoleteEnd)
+        {
+            Left = rest.Aggregate(default(ObsoleteRecords), static (sum, step) => sum.Plus(step.Obsolete));
+        }
     }
 
     /// <summary>The number of leading steps whose gains have the highest sum; 0 if no sum is positive.</summary>
@@ -157,11 +176,10 @@ internal sealed class CompactionPlan : ILogRecordVisitor
 
     private struct Step
     {
-        public long KeptBytes;
         public long LiveBytes;
-        public int LiveRecords;
-        public long ObsoleteBytes;
-        public int ObsoleteRecords;
+        public int LiveCount;
+        public ObsoleteRecords Obsolete;
+        public int ObsoleteCount;
         public long ObsoleteEnd;
 
         /// <summary>The first records that may stay.</summary>

@@ -7,11 +7,10 @@ namespace WebEtcd.Storage.Revisions;
 /// compaction: a first part without its later parts would look damaged, while later parts without the first are ignored.
 /// </summary>
 /// <param name="isObsolete">Whether a record is no longer needed.</param>
-/// <param name="lastDeletion">Records of deletions after this revision stay.</param>
 /// <param name="findFirstPart">The address of the last copy of a record's first part; null if the store has no first part.</param>
 /// <param name="readChecked">See <see cref="RevisionReader.ReadChecked"/>.</param>
 internal sealed class CompactionRule(
-    Func<Revision, bool> isObsolete, long lastDeletion, Func<Revision, long?> findFirstPart, Func<Revision, uint?, byte[]?> readChecked)
+    Func<Revision, bool> isObsolete, Func<Revision, long?> findFirstPart, Func<Revision, uint?, byte[]?> readChecked)
 {
     /// <summary>
     /// Call it before a part from a log file is moved or dropped. Reads trust a moved record, and a live record with a damaged revision looks obsolete.
@@ -26,11 +25,9 @@ internal sealed class CompactionRule(
 
     internal bool IsObsolete(Revision revision) => isObsolete(revision);
 
-    /// <summary>True if <see cref="Drops"/> may drop this part, depending on its position in the log. Needs only the header of the part.</summary>
-    internal bool MayDrop(RevisionKey key, ReadOnlySpan<byte> part) =>
-        isObsolete(key.Revision) && (key.Part > 0 || key.Revision.Main <= lastDeletion || !RevisionCodec.IsDeletion(part));
-
-    /// <summary>Call it in the order of the log, after the parts that stay before this address were copied to its end.</summary>
-    internal bool Drops(long address, RevisionKey key, ReadOnlySpan<byte> part) =>
-        MayDrop(key, part) && (key.Part == 0 || findFirstPart(key.Revision) is not { } first || first < address);
+    /// <summary>
+    /// Whether a part of an obsolete record must wait for the first part. Call it in the order of the log, after the parts that stay before
+    /// this address were copied to its end.
+    /// </summary>
+    internal bool AwaitsFirstPart(long address, RevisionKey key) => key.Part > 0 && findFirstPart(key.Revision) >= address;
 }

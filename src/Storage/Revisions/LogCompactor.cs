@@ -21,7 +21,8 @@ internal sealed class LogCompactor(
     /// <param name="end">The log must be on disk up to this address. Later records stay.</param>
     /// <param name="append">Appends a part of a record to the log. Throws if the disk has failed.</param>
     /// <param name="clients">The writes that the compaction must not delay; null for no pauses.</param>
-    internal CompactionResult Run(CompactionRule rule, long end, long toleratedBytes, Action<RevisionKey, ReadOnlySpan<byte>> append, WritePressure? clients, Func<bool> shouldStop)
+    internal CompactionResult Run(
+        CompactionRule rule, long end, bool isLazy, Action<RevisionKey, ReadOnlySpan<byte>> append, WritePressure? clients, Func<bool> shouldStop)
     {
         Pacer? planning = clients is null ? null : new Pacer(clients, clients.Options.Scan, interrupt);
         Action? pause = clients is null ? null : new Pacer(clients, clients.Options.Compaction, interrupt).Pause;
@@ -31,14 +32,14 @@ internal sealed class LogCompactor(
             return shouldStop();
         }
 
-        if ((_paused ?? CompactionPlan.Make(device, layout, rule, log.BeginAddress, end, toleratedBytes, PauseAndShouldStop)) is not { } plan)
+        if ((_paused ?? CompactionPlan.Make(device, layout, rule, log.BeginAddress, end, isLazy, PauseAndShouldStop)) is not { } plan)
         {
             return new CompactionResult(0, log.BeginAddress, ObsoleteEnd: long.MaxValue);
         }
 
         _paused = null;
         var writes = new CompactionWrites(device, pause, layout.PageBytes, log.SafeReadOnlyAddress, plan.End - log.BeginAddress);
-        var mover = new RecordMover(log, rule, append, writes);
+        var mover = new RecordMover(log, rule, plan, append, writes);
         long stepBytes = layout.CompactionStepBytes;
         long skippedRecords = 0;
         for (long begin = log.BeginAddress; begin < plan.End && !shouldStop(); begin = log.BeginAddress)
@@ -72,10 +73,15 @@ internal sealed class LogCompactor(
             }
         }
 
-        return new CompactionResult(skippedRecords + mover.DroppedRecords, log.BeginAddress, plan.ObsoleteEnd);
+        return new CompactionResult(skippedRecords + mover.DroppedRecords, log.BeginAddress, plan.ObsoleteEnd, plan.Left);
     }
 
-    private sealed class RecordMover(LogAccessor<RevisionKey, SpanByte> log, CompactionRule rule, Action<RevisionKey, ReadOnlySpan<byte>> append, CompactionWrites writes) : ILogRecordVisitor
+    private sealed class RecordMover(
+        LogAccessor<RevisionKey, SpanByte> log,
+        CompactionRule rule,
+        CompactionPlan plan,
+        Action<RevisionKey, ReadOnlySpan<byte>> append,
+        CompactionWrites writes) : ILogRecordVisitor
     {
         internal long DroppedRecords { get; private set; }
 
@@ -86,13 +92,18 @@ internal sealed class LogCompactor(
             VisitedParts++;
             rule.ThrowIfDamaged(record.Key, record.Value);
 
-            // A record that is marked as invalid is copied too: damage may have set the mark, and a second copy does no harm.
-            if (rule.Drops(address, record.Key, record.Value))
+            if (rule.IsObsolete(record.Key.Revision))
             {
-                DroppedRecords += record.Key.Part == 0 ? 1 : 0;
-                return;
+                if (!rule.AwaitsFirstPart(address, record.Key) && !plan.KeepsDeletion(record))
+                {
+                    DroppedRecords += record.Key.Part == 0 ? 1 : 0;
+                    return;
+                }
+
+                plan.CountAsLeft(record);
             }
 
+            // A record that is marked as invalid is copied too: damage may have set the mark, and a second copy does no harm.
             append(record.Key, record.Value);
             writes.Written(record.Value.Length, log.SafeReadOnlyAddress);
         }

@@ -72,6 +72,9 @@ internal static class RevisionCodec
         visitor.Visit(revision, View(bytes, valueBytes: 0), ValueBytes(bytes), ofValue);
     }
 
+    /// <summary>Length of the key of a record that is known to be undamaged.</summary>
+    internal static int KeyBytes(ReadOnlySpan<byte> firstPart) => BinaryPrimitives.ReadInt32LittleEndian(firstPart[8..]);
+
     /// <summary>Whether the first part of a record has the whole key.</summary>
     internal static bool HasKey(ReadOnlySpan<byte> firstPart) => firstPart.Length >= HeaderBytes && KeyEnd(firstPart) <= firstPart.Length;
 
@@ -131,7 +134,7 @@ internal static class RevisionCodec
 
     private static KeyValueView View(ReadOnlySpan<byte> bytes, int valueBytes)
     {
-        int keyLength = BinaryPrimitives.ReadInt32LittleEndian(bytes[8..]);
+        int keyLength = KeyBytes(bytes);
         return new KeyValueView
         {
             Key = bytes.Slice(HeaderBytes, keyLength),

@@ -70,7 +70,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     public long SizeBytes => _store.Log.TailAddress - Math.Max(_device.FirstKeptAddress, CheckpointRange.FirstAddress);
 
     /// <summary>Bytes between the first needed address and the end of the log.</summary>
-    internal long SizeInUseBytes => _store.Log.TailAddress - _store.Log.BeginAddress;
+    public long SizeInUseBytes => _store.Log.TailAddress - _store.Log.BeginAddress;
 
     /// <summary>True if a compaction has freed space that the next checkpoints return to the file system. Space that is being sent as a snapshot does not count.</summary>
     internal bool HasFreeableSpace => _space.HasSpaceBefore(_store.Log.BeginAddress);
@@ -241,12 +241,12 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _checksums.Run(_store.Log.BeginAddress, _store.Log.TailAddress, visitor, shouldStop);
     }
 
-    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0) =>
-        Compact(isObsolete, shouldStop, lastDeletion, toleratedBytes, clients: null);
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy = false) =>
+        Compact(isObsolete, shouldStop, isLazy, clients: null);
 
     /// <inheritdoc cref="IRevisionStore.Compact"/>
     /// <param name="clients">The writes that the compaction must not delay; null for no pauses.</param>
-    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes, WritePressure? clients)
+    internal CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy, WritePressure? clients)
     {
         _latch.ThrowIfFailed();
         long tail;
@@ -258,10 +258,10 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         FlushUntil(tail);
         _latch.ThrowIfFailed();
         using Session session = NewSession();
-        var rule = new CompactionRule(isObsolete, lastDeletion, FindFirstPart, _reader.ReadChecked);
+        var rule = new CompactionRule(isObsolete, FindFirstPart, _reader.ReadChecked);
         try
         {
-            CompactionResult result = _compactor.Run(rule, tail, toleratedBytes, (key, part) => AppendMoved(session, key, part), clients, shouldStop);
+            CompactionResult result = _compactor.Run(rule, tail, isLazy, (key, part) => AppendMoved(session, key, part), clients, shouldStop);
             Interlocked.Add(ref _records, -result.DeletedRecords);
             return result;
         }
@@ -271,6 +271,18 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
             _latch.ThrowIfFailed();
             _latch.Set(e);
             throw;
+        }
+    }
+
+    public long ReadFreeDiskBytes()
+    {
+        try
+        {
+            return _device.FreeBytes;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return long.MaxValue;
         }
     }
 

@@ -31,6 +31,8 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
         }
     }
 
+    public long SizeInUseBytes => _current.Revisions.SizeInUseBytes;
+
     public long RecordCount => _current.Revisions.RecordCount;
 
     public bool IsCompactionPaused => _wasCompactionSkipped || _current.Revisions.IsCompactionPaused;
@@ -113,7 +115,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
         }
     }
 
-    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes)
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy)
     {
         lock (_compactionGate)
         {
@@ -126,7 +128,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
             _isCompacting = true;
             try
             {
-                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), lastDeletion, toleratedBytes, clients);
+                return _current.Revisions.Compact(isObsolete, () => _isSwitching || shouldStop(), isLazy, clients);
             }
             finally
             {
@@ -134,6 +136,8 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
             }
         }
     }
+
+    public long ReadFreeDiskBytes() => _current.Revisions.ReadFreeDiskBytes();
 
     public Action? CreatePace() => clients is null ? null : _current.Revisions.CreateScanPacer(clients).Pause;
 

@@ -25,6 +25,21 @@ public sealed class ChainRulesTests
         Assert.Equal(30_000, ChainRules.OnBackupRequested(state, Moment(leader: 1, nowMs: 10_000)).Due.BackupMs);
     }
 
+    [Theory]
+    [InlineData(true, null, true)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    [InlineData(false, null, false)]
+    public void The_first_compaction_waits_for_the_first_listing_unless_the_place_fails(bool isFirst, bool? isMemberBehind, bool isDelayed)
+    {
+        _changes.IsFirstCompactionWaiting = isFirst;
+        ChainState state = isMemberBehind is { } isBehind ? ChainRules.OnFailed(Start, Moment(leader: 2), "a reason", isBehind) : Start;
+        Assert.Equal(isDelayed, ChainRules.DelaysCompaction(state, _changes));
+
+        AddChain(7, end: 100, writer: 2);
+        Assert.False(ChainRules.DelaysCompaction(List(state, Moment(leader: 2)), _changes));
+    }
+
     [Fact]
     public void A_follower_waits_for_the_leader_then_writes_and_gives_way_again()
     {
@@ -224,6 +239,8 @@ public sealed class ChainRulesTests
         public (ulong Index, long Revision) Position { get; set; } = (100, 100);
 
         public long CompactedRevision { get; set; }
+
+        public bool IsFirstCompactionWaiting { get; set; }
 
         public bool IsFilling => false;
 

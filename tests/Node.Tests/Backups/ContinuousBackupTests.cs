@@ -1,4 +1,5 @@
 using System.Globalization;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
@@ -136,6 +137,27 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(0, member.Backup.State.Gaps);
         Assert.Equal(state, await RestoreAsync(TextOf(overwritten)));
         Assert.Equal(Describe(member.Machine), await RestoreAsync("latest"));
+    }
+
+    [Fact]
+    public async Task A_compaction_right_after_a_start_waits_for_the_first_listing()
+    {
+        await (await StartAsync()).StopAsync();
+        string[] flags = ["--backup-continuous", "--backup-dir", Place];
+        AuthNode node = await AuthNode.StartAsync(PathOf("data"), flags, services => services.AddSingleton<TimeProvider>(_time));
+        await using var member = new BackedUpNode(node, PathOf("data"), _time);
+        using var service = new ContinuousBackupService(member.Jobs, node.Get<CompactionWorker>());
+        Assert.False(member.Backup.DelaysCompaction);
+
+        long overwritten = await member.PutAsync("key");
+        string state = Describe(member.Machine);
+        Task compaction = member.CompactAsync(await member.PutAsync("key"));
+        await Patience.UntilAsync(() => member.Backup.DelaysCompaction);
+        await service.StartAsync(Cancellation);
+        await compaction;
+        await service.StopAsync(Cancellation);
+        Assert.Equal(0, member.Backup.State.Gaps);
+        Assert.Equal(state, await RestoreAsync(TextOf(overwritten)));
     }
 
     [Fact]

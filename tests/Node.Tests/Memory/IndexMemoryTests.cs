@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Api.Rest.Http;
@@ -9,6 +10,7 @@ using WebEtcd.Node.StateWorkers;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -47,7 +49,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
 
     [Theory]
     [InlineData(false, "Compact the history")]
-    [InlineData(true, "Delete keys you do not need and compact")]
+    [InlineData(true, SpaceAdvice.FreeSpace)]
     public async Task A_full_index_warns_and_raises_the_alarm_and_recovers(bool hasNewKeys, string remedy)
     {
         bool hasWarned = false;
@@ -107,6 +109,40 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.False(memory.Observe(isLearner: false));
         await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("next") }, CallContext.None);
     }
+
+    [Fact]
+    public async Task Compacted_keys_are_purged_without_a_further_compaction_and_fill_the_memory_only_until_then()
+    {
+        IndexMemory memory = _node.Get<IndexMemory>();
+
+        // Large values before the deleted keys keep the compaction from dropping these.
+        await PutKeysAsync(0, count: 100, valueBytes: 12_000);
+        await PutKeysAsync(1, count: 100, valueBytes: 12_000);
+        await PutKeysAsync(2, count: 70);
+        await DeleteAsync("2/", "20");
+        await PutKeysAsync(3, count: 1);
+        await _node.Keys.CompactAsync(new CompactionRequest { Revision = Machine.Kv.CurrentRevision, Physical = true }, CallContext.None);
+        long compacted = Machine.Kv.CompactedRevision;
+        Assert.False(memory.Observe(isLearner: false));
+        Assert.False(Machine.Kv.IsPurgeDue);
+
+        using (await _node.Get<CompactionWorker>().HoldAsync(TestContext.Current.CancellationToken))
+        {
+            for (int folder = 4; !memory.IsFull; folder++)
+            {
+                await PutKeysAsync(folder, count: 5);
+            }
+
+            Assert.EndsWith(IndexAdvice.Obsolete.AlarmRemedy, memory.NoSpace.Detail, StringComparison.Ordinal);
+        }
+
+        await Patience.UntilAsync(() => !memory.IsFull);
+        Assert.Equal(compacted, Machine.Kv.CompactedRevision);
+    }
+
+    [Fact]
+    public void Rest_gives_the_advice_of_the_finding_for_a_full_store() =>
+        Assert.EndsWith(SpaceAdvice.NoSpace, ServiceProblems.Of(EtcdErrors.NoSpace).Detail, StringComparison.Ordinal);
 
     [Fact]
     public async Task A_deletion_of_more_keys_than_the_memory_allows_is_refused()
@@ -215,7 +251,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.Contains(Findings.FindProblems(), IsMemoryWarning);
         await PutKeysAsync(1);
         Assert.True(_node.Get<IndexMemory>().Observe(isLearner: false));
-        Assert.True(Machine.Kv.IsShortOfMemory);
+        Assert.Equal(Ceilings.KeysOf(_otherHeapBytes), Machine.IndexLimitBytes);
         EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => PutKeysAsync(2));
         Assert.Contains("that member other has", refusal.Error.Detail, StringComparison.Ordinal);
     }
@@ -267,12 +303,13 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     private async Task DeleteAsync(string key, string end) =>
         await _node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes(key), RangeEnd = AuthNode.Bytes(end) }, CallContext.None);
 
-    private async Task PutKeysAsync(int folder, int count = 50)
+    private async Task PutKeysAsync(int folder, int count = 50, int valueBytes = 0)
     {
         var request = new TxnRequest();
         for (int i = 0; i < count; i++)
         {
-            request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = AuthNode.Bytes($"{folder}/{i}") } });
+            var put = new PutRequest { Key = AuthNode.Bytes($"{folder}/{i}"), Value = ByteString.CopyFrom(new byte[valueBytes]) };
+            request.Success.Add(new RequestOp { RequestPut = put });
         }
 
         await _node.Keys.TxnAsync(request, CallContext.None);

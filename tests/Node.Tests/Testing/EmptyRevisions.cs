@@ -20,5 +20,5 @@ internal sealed class EmptyRevisions : IRevisionStore
     {
     }
 
-    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion, long toleratedBytes) => default;
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy) => default;
 }

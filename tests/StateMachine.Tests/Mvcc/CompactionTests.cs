@@ -76,12 +76,11 @@ public sealed class CompactionTests
         _machine.Put("a"); // 7
         _machine.Compact(6);
         _machine.CompactPhysically();
-        Assert.Equal("4.0 5.0 6.0 7.0", Kept);
+        Assert.Equal("4.0 6.0 7.0", Kept);
         Assert.Equal("a,c", _machine.Keys("\0", "\0", static request => request.Revision = 6));
         Assert.False(Kv.IsCompactionPending);
         Assert.Equal(6, Kv.FinishedCompactRevision);
 
-        // The record of the deletion goes with the next compaction.
         _machine.Compact(7);
         _machine.CompactPhysically();
         Assert.Equal("6.0 7.0", Kept);
@@ -103,11 +102,7 @@ public sealed class CompactionTests
         Assert.Equal("-a@3 +b@4", _machine.Events(3, 4));
         _machine.Compact(4);
         _machine.CompactPhysically();
-        Assert.Equal("3.0 4.0", Kept);
-        _machine.Put("b"); // 5
-        _machine.Compact(5);
-        _machine.CompactPhysically();
-        Assert.Equal("5.0", Kept);
+        Assert.Equal("4.0", Kept);
     }
 
     [Fact]
@@ -194,7 +189,7 @@ public sealed class CompactionTests
             Assert.Equal("kept", machine.Keys("a", "z", request => request.Revision = machine.Revision - 1));
             Assert.Equal(1, machine.Range("again").Kvs.Single().Version);
 
-            // Later compactions drop the deletions too.
+            // Later compactions drop the rest.
             machine.CompactPhysicallyIfPending();
             for (int i = 0; i < 2; i++)
             {

@@ -63,27 +63,29 @@ public sealed class MemoryRevisionStore : IRevisionStore
 
     public void DropReplaced() => _replaced = null;
 
-    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion = long.MaxValue, long toleratedBytes = 0)
+    public CompactionResult Compact(Func<Revision, bool> isObsolete, Func<bool> shouldStop, bool isLazy = false)
     {
         lock (_compacting)
         {
             IsCompactionPaused = _replaced is not null;
-            return new CompactionResult(_replaced is null ? CompactHeld(isObsolete, () => _isSwitching || shouldStop(), lastDeletion) : 0);
+            return new CompactionResult(_replaced is null ? CompactHeld(isObsolete, () => _isSwitching || shouldStop()) : 0);
         }
     }
 
-    /// <summary>Drops the newest records first. In the store on disk, too, earlier compactions have moved old records behind newer ones.</summary>
-    private long CompactHeld(Func<Revision, bool> isObsolete, Func<bool> shouldStop, long lastDeletion)
+    /// <summary>
+    /// Drops the newest values first, and then the deletions. In the store on disk, too, earlier compactions have moved old records behind newer ones.
+    /// </summary>
+    private long CompactHeld(Func<Revision, bool> isObsolete, Func<bool> shouldStop)
     {
         long dropped = 0;
-        foreach (Revision revision in Revisions.Reverse().ToArray())
+        foreach (Revision revision in Revisions.Reverse().OrderBy(revision => _records[revision].IsTombstone).ToArray())
         {
             if (shouldStop())
             {
                 break;
             }
 
-            if (isObsolete(revision) && !(_records[revision].IsTombstone && revision.Main > lastDeletion))
+            if (isObsolete(revision))
             {
                 BeforeDrop?.Invoke(revision);
                 _records.TryRemove(revision, out _);

@@ -63,10 +63,15 @@ internal static class ChainRules
 
     /// <summary>
     /// Whether a compaction should wait for the backup. It does not while the place fails, since the space of the store is more urgent,
-    /// nor once an earlier compaction has deleted unsaved revisions: a place that hangs delays only one compaction.
+    /// nor once an earlier compaction has deleted unsaved revisions: a place that hangs delays only one compaction. Until the first
+    /// listing after a start, any revision may be unsaved.
     /// </summary>
-    public static bool DelaysCompaction(ChainState state, IRecentChanges changes) =>
-        state.Failure is null && IsCompactionWaiting(state, changes) && changes.Reaches(state.Position!);
+    public static bool DelaysCompaction(ChainState state, IRecentChanges changes) => state switch
+    {
+        { Failure.IsMemberBehind: false } => false,
+        { Listing: null } => changes.IsFirstCompactionWaiting,
+        _ => IsCompactionWaiting(state, changes) && changes.Reaches(state.Position!),
+    };
 
     public static bool HasChangesAfter(BackupPosition position, IRecentChanges changes) =>
         changes.Position.Revision > position.Revision || changes.HasTableChanges(position.Index);

@@ -12,6 +12,9 @@ internal interface IRecentChanges
 
     long CompactedRevision { get; }
 
+    /// <summary>Whether a compaction was applied since the start, and none has begun to delete revisions.</summary>
+    bool IsFirstCompactionWaiting { get; }
+
     /// <summary>Whether the changes of tables should be saved soon, because their journal is filling.</summary>
     bool IsFilling { get; }
 
@@ -32,10 +35,13 @@ internal sealed class RecentChanges(EtcdStateMachine machine) : IRecentChanges
 {
     private readonly ChangeJournal _journal = machine.Journal!;
     private readonly HistoryTail _history = new(machine.Kv);
+    private readonly long _compactedAtStart = machine.Kv.CompactedRevision;
 
     public (ulong Index, long Revision) Position => _journal.Position;
 
     public long CompactedRevision => machine.Kv.CompactedRevision;
+
+    public bool IsFirstCompactionWaiting => CompactedRevision > _compactedAtStart && _history.Reaches(_compactedAtStart);
 
     public bool IsFilling => _journal.IsFilling;
 

@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.WebUtilities;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest.Http;
@@ -109,8 +110,7 @@ internal static class ServiceProblems
 
         if (error.Message == EtcdErrors.NoSpace.Message)
         {
-            const string Advice = "The store has filled its quota, disk or memory. Delete keys you do not need, and compact. "
-                + "When the compaction has ended, clear the alarm.";
+            const string Advice = $"The store has filled its quota, disk or memory. {SpaceAdvice.NoSpace}";
             return new Problem(507, "no_space", error.Detail ?? Advice);
         }
 
