@@ -368,8 +368,11 @@ public sealed class EtcdStateMachine
     private PurgeReason FindPurgeReason()
     {
         ObsoleteCost cost = IndexSize.ObsoleteCostOf(this);
-        long freeDiskBytes = cost.DiskBytes > 0 ? _store.ReadFreeDiskBytes() : long.MaxValue;
-        var room = new PurgeRoom(IndexSize.IndexedBytesOf(this), IndexLimitBytes, _store.SizeInUseBytes, _quota.ToleratedDiskBytes, freeDiskBytes);
+        long storeBytes = _store.SizeInUseBytes;
+
+        // The space that a compaction has just freed returns to the disk with the next checkpoint.
+        long freeDiskBytes = cost.DiskBytes > 0 && _store.ReadFreeDiskBytes() is { } free ? free + _store.SizeBytes - storeBytes : long.MaxValue;
+        var room = new PurgeRoom(IndexSize.IndexedBytesOf(this), IndexLimitBytes, storeBytes, _quota.ToleratedDiskBytes, freeDiskBytes);
         return PurgeRule.Decide(cost, room);
     }
 

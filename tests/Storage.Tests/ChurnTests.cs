@@ -146,15 +146,43 @@ public sealed class ChurnTests
     }
 
     [Fact]
-    public void A_defragmentation_drops_deletions_in_one_pass()
+    public void A_deletion_at_the_end_that_must_stay_for_one_pass_does_not_make_a_defragmentation_write_the_store_twice()
     {
         using var world = new ChurnWorld();
-        Fill(world, keys: 100, valueBytes: 900);
-        long liveBytes = world.Storage.Revisions.SizeInUseBytes;
-        ComeAndGo(world, keys: 20, nameBytes: 10);
+        world.Put("moved");
+        world.Put("old");
+        world.Put("old");
+        Fill(world, keys: 200, valueBytes: 900);
+        world.Delete("moved");
+        world.Compact(keptRevisions: 1);
+        world.Defragment();
+
+        world.Put("old");
         world.Compact();
         AssertOneDefragmentationFreesAll(world);
-        Assert.InRange(world.MovedBytes, 1, liveBytes + StepBytes);
+        Assert.Equal(201, world.Storage.Revisions.RecordCount);
+    }
+
+    [Fact]
+    public void A_purge_between_two_compactions_gives_way_to_the_next_one()
+    {
+        using var world = new ChurnWorld();
+        Fill(world, keys: 300, valueBytes: 1000);
+        ComeAndGo(world, keys: 90, nameBytes: 10);
+        world.Compact();
+        world.Work();
+        world.Machine.IndexLimitBytes = IndexSize.IndexedBytesOf(world.Machine);
+
+        world.WorkUntil(() =>
+        {
+            world.Put("next");
+            world.Compact();
+            world.Machine.SerializeTables();
+            return false;
+        });
+        Assert.InRange(world.MovedBytes, 1, 2 * StepBytes);
+        world.Work();
+        Assert.Equal(world.ModelStore.Count, world.Storage.Revisions.RecordCount);
     }
 
     [Theory]
@@ -242,7 +270,11 @@ public sealed class ChurnTests
 
     private static void AssertOneDefragmentationFreesAll(ChurnWorld world)
     {
+        // It writes the store once, and the deletions that must be copied first.
+        long mostMovedBytes = world.MovedBytes + (world.Storage.Revisions.SizeInUseBytes * 11 / 10) + StepBytes;
         world.Defragment();
+        Assert.InRange(world.MovedBytes, 0, mostMovedBytes);
+        Assert.InRange(world.Storage.Revisions.RecordCount, 0, world.ModelStore.Count);
         Assert.Equal(world.ModelStore.Revisions, world.Storage.Revisions.Scan().Select(record => record.Revision).Order());
 
         long movedBytes = world.MovedBytes;

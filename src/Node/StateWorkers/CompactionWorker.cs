@@ -194,8 +194,8 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 
     private bool WaitForRequest()
     {
-        // The check may wait for the disk, so it runs without the lock.
-        for (bool isPurgeDue = false; ; isPurgeDue = !_isStopping && !_isRunRequested && stateMachine.Kv.IsPurgeDue)
+        // The check may wait for the disk, so it runs without the lock. It skips holds, since a backup hurries for a requested run.
+        for (bool isPurgeDue = false; ; isPurgeDue = !_isStopping && !_isRunRequested && _holdCount == 0 && stateMachine.Kv.IsPurgeDue)
         {
             lock (_lock)
             {

@@ -125,13 +125,16 @@ internal sealed class Compactor(MvccStore store)
 
         store.Origins.Compact(revision, CollectionsMarshal.AsSpan(kept), store.Store.CreatePace());
 
+        // A purge that began between two compactions gives way to the next one, which frees more memory and then continues it.
+        bool mayGiveWay = hasRunBefore && _pausedRevision == 0 && !IsPurgeRequested(revision);
+        bool MustStop() => IsStoreReplaced() || shouldStop() || (mayGiveWay && Volatile.Read(ref _deletionLimit) > revision);
+
         // The rule decides on what a lazy pass has left. A purge needs a second pass if the store had to keep some deletions.
         bool isLazy = !hasRunBefore && !IsPurgeRequested(revision);
         do
         {
-            CompactionResult result = store.Store.Compact(
-                record => !IsStoreReplaced() && IsObsolete(record, revision, kept), () => IsStoreReplaced() || shouldStop(), isLazy);
-            if (!TryEndPass(revision, generation, result, shouldStop()))
+            CompactionResult result = store.Store.Compact(record => !IsStoreReplaced() && IsObsolete(record, revision, kept), MustStop, isLazy);
+            if (!TryEndPass(revision, generation, result, MustStop()))
             {
                 return false;
             }

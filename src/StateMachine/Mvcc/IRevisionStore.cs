@@ -147,6 +147,6 @@ public interface IRevisionStore
     /// <summary>The part of <see cref="SizeBytes"/> that no compaction has freed.</summary>
     long SizeInUseBytes => SizeBytes;
 
-    /// <summary>Asks the disk, so it may block. Returns <see cref="long.MaxValue"/> if the answer is not known.</summary>
-    long ReadFreeDiskBytes() => long.MaxValue;
+    /// <summary>Asks the disk, so it may block. Returns null if the answer is not known.</summary>
+    long? ReadFreeDiskBytes() => null;
 }

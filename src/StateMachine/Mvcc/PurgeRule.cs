@@ -21,8 +21,8 @@ public enum PurgeReason
 }
 
 /// <summary>
-/// Decides whether a member deletes all obsolete records, which may rewrite its whole store. Each reason requires a minimum gain,
-/// so a store that live keys have filled is not rewritten after every compaction.
+/// Decides whether a member deletes all obsolete records, which may rewrite its whole store. Unless the disk is nearly full, it
+/// requires a minimum gain, so a store that live keys have filled is not rewritten after every compaction.
 /// </summary>
 public static class PurgeRule
 {

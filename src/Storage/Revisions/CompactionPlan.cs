@@ -19,7 +19,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     private readonly CompactionRule _rule;
     private readonly long _begin;
     private readonly Step[] _steps;
-    private readonly DeletionOrder _deletions;
+    private DeletionOrder? _deletions;
     private (Revision Revision, int Step) _lastObsolete;
     private bool _isOutline;
 
@@ -40,6 +40,11 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     /// <summary>The obsolete records after <see cref="End"/>, and those that the compaction has moved so far.</summary>
     internal ObsoleteRecords Left { get; private set; }
 
+    /// <summary>
+    /// The deletions that must be copied before the log is freed at their address, in the order of the log; see <see cref="DeletionOrder"/>.
+    /// </summary>
+    internal Queue<RecordPlace> DeletionsToCopy { get; } = new();
+
     /// <summary>Reads the files of a range, or their outlines. Returns null if <paramref name="shouldStop"/>, which is called before each file, became true.</summary>
     /// <param name="end">The log must be on disk up to this address.</param>
     /// <param name="isLazy">If false, the compaction goes to the last obsolete record, whatever that costs.</param>
@@ -47,28 +52,17 @@ internal sealed class CompactionPlan : ILogRecordVisitor
         RevisionDevice device, RevisionLayout layout, CompactionRule rule, long begin, long end, bool isLazy, Func<bool> shouldStop)
     {
         var plan = new CompactionPlan(layout, rule, begin, end);
-        var outline = new Outline();
-        foreach (FilePart part in layout.FileParts(begin, end))
+        if (!plan.TryScan(device, end, plan, shouldStop))
         {
-            if (shouldStop())
-            {
-                return null;
-            }
-
-            plan._isOutline = part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline);
-            if (plan._isOutline)
-            {
-                outline.Read(part, plan);
-            }
-            else
-            {
-                RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, plan);
-            }
+            return null;
         }
 
-        plan._deletions.Finish();
         plan.ChooseEnd(isLazy);
-        return plan;
+        DeletionOrder deletions = plan._deletions!;
+
+        // A paused plan may live long, and does not need this memory.
+        plan._deletions = null;
+        return !deletions.HasLateValues || plan.TryScan(device, plan.End, new DeletionFinder(plan, deletions), shouldStop) ? plan : null;
     }
 
     /// <summary>The ranges of a step that may contain records which stay.</summary>
@@ -76,17 +70,13 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     internal IEnumerable<(long Begin, long End)> RangesToRead(long begin, long end, out int skippedRecords)
     {
         Step step = _steps[NumberOf(begin)];
-        bool mayKeepDeletion = step.Obsolete.Deletions > 0 && _deletions.KeepsAny;
-        bool isSparse = (step.ToRead?.Count ?? 0) <= MaxSingleReads && step.ObsoleteEnd <= end && !mayKeepDeletion;
+        bool isSparse = (step.ToRead?.Count ?? 0) <= MaxSingleReads && step.ObsoleteEnd <= end;
         skippedRecords = isSparse ? step.ObsoleteCount : 0;
         return isSparse ? (step.ToRead ?? []).Where(record => record.Begin < end) : [(begin, end)];
     }
 
     /// <summary>Whether one of the records that are read singly begins at this address.</summary>
     internal bool HasRecordAt(long address) => _steps[NumberOf(address)].ToRead?.Exists(record => record.Begin == address) == true;
-
-    /// <summary>Whether an obsolete record is a deletion that must stay; see <see cref="DeletionOrder"/>.</summary>
-    internal bool KeepsDeletion(in LogRecord record) => record.Key.Part == 0 && _deletions.Keeps(record.Value);
 
     /// <summary>Call it for each obsolete record that is moved.</summary>
     internal void CountAsLeft(in LogRecord record) => Left = Left.Plus(Measure(record));
@@ -119,7 +109,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
 
         if (key.Part == 0)
         {
-            _deletions.Add(key.Revision.Main, record.Value);
+            _deletions!.Add(address, key.Revision.Main, record.Value);
             step.ObsoleteCount++;
         }
 
@@ -142,6 +132,30 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     private static ObsoleteRecords Measure(in LogRecord record) => record.Key.Part == 0 && RevisionCodec.IsDeletion(record.Value)
         ? new ObsoleteRecords(BytesOf(record), Deletions: 1, RevisionCodec.KeyBytes(record.Value))
         : new ObsoleteRecords(BytesOf(record));
+
+    private bool TryScan(RevisionDevice device, long end, ILogRecordVisitor visitor, Func<bool> shouldStop)
+    {
+        var outline = new Outline();
+        foreach (FilePart part in _layout.FileParts(_begin, end))
+        {
+            if (shouldStop())
+            {
+                return false;
+            }
+
+            _isOutline = part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline);
+            if (_isOutline)
+            {
+                outline.Read(part, visitor);
+            }
+            else
+            {
+                RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, _layout, visitor);
+            }
+        }
+
+        return true;
+    }
 
     private void ChooseEnd(bool isLazy)
     {
@@ -173,6 +187,18 @@ internal sealed class CompactionPlan : ILogRecordVisitor
     }
 
     private int NumberOf(long address) => (int)((address / _layout.CompactionStepBytes) - (_begin / _layout.CompactionStepBytes));
+
+    private sealed class DeletionFinder(CompactionPlan plan, DeletionOrder deletions) : ILogRecordVisitor
+    {
+        public void Visit(long address, in LogRecord record)
+        {
+            bool isDeletion = record.Key.Part == 0 && RevisionCodec.IsDeletion(record.Value);
+            if (isDeletion && plan._rule.IsObsolete(record.Key.Revision) && deletions.MustCopy(address, record.Value))
+            {
+                plan.DeletionsToCopy.Enqueue(new RecordPlace(address, BytesOf(record)));
+            }
+        }
+    }
 
     private struct Step
     {

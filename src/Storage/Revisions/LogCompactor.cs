@@ -48,11 +48,14 @@ internal sealed class LogCompactor(
             FilePart[] parts = [.. plan.RangesToRead(begin, next, out int skipped).SelectMany(range => layout.FileParts(range.Begin, range.End))];
 
             // Live records are copied before their old space is freed. If the disk has little space, continue after the next checkpoint has freed space.
-            if (parts.Length > 0 && begin > space.FreedUntil && device.FreeBytes < MinFreeSteps * stepBytes)
+            bool isShortOfSpace = (parts.Length > 0 || plan.DeletionsToCopy.Count > 0) && device.FreeBytes < MinFreeSteps * stepBytes;
+            if (isShortOfSpace && begin > space.FreedUntil)
             {
                 _paused = plan;
                 break;
             }
+
+            CopyDeletions(plan, mover, next, earlyBytes: isShortOfSpace ? 0 : stepBytes);
 
             foreach (FilePart part in parts)
             {
@@ -76,6 +79,30 @@ internal sealed class LogCompactor(
         return new CompactionResult(skippedRecords + mover.DroppedRecords, log.BeginAddress, plan.ObsoleteEnd, plan.Left);
     }
 
+    /// <summary>
+    /// Copies the deletions before an address that must stay, and some later ones. The next pass must reach the copies to drop them. If they
+    /// came behind the moved records, it would move all of these again.
+    /// </summary>
+    private void CopyDeletions(CompactionPlan plan, RecordMover mover, long until, long earlyBytes)
+    {
+        mover.IsCopying = true;
+        while (plan.DeletionsToCopy.TryPeek(out RecordPlace place) && (place.Address < until || earlyBytes > 0))
+        {
+            FilePart part = layout.FileParts(place.Address, place.End).Single();
+            long visited = mover.VisitedParts;
+            RawLog.Read(device.FileOf(part.Segment), part.Begin, part.End, layout, mover);
+            if (mover.VisitedParts == visited)
+            {
+                throw device.DamageAt(part.Begin, RecordChecker.OnlyZeros);
+            }
+
+            plan.DeletionsToCopy.Dequeue();
+            earlyBytes -= place.Bytes;
+        }
+
+        mover.IsCopying = false;
+    }
+
     private sealed class RecordMover(
         LogAccessor<RevisionKey, SpanByte> log,
         CompactionRule rule,
@@ -83,6 +110,10 @@ internal sealed class LogCompactor(
         Action<RevisionKey, ReadOnlySpan<byte>> append,
         CompactionWrites writes) : ILogRecordVisitor
     {
+        /// <summary>While true, obsolete records are copied instead of dropped. Their originals are dropped later.</summary>
+        internal bool IsCopying { get; set; }
+
+        /// <summary>Less the copies of obsolete records, so it may be negative.</summary>
         internal long DroppedRecords { get; private set; }
 
         internal long VisitedParts { get; private set; }
@@ -94,12 +125,13 @@ internal sealed class LogCompactor(
 
             if (rule.IsObsolete(record.Key.Revision))
             {
-                if (!rule.AwaitsFirstPart(address, record.Key) && !plan.KeepsDeletion(record))
+                if (!IsCopying && !rule.AwaitsFirstPart(address, record.Key))
                 {
                     DroppedRecords += record.Key.Part == 0 ? 1 : 0;
                     return;
                 }
 
+                DroppedRecords -= IsCopying ? 1 : 0;
                 plan.CountAsLeft(record);
             }
 

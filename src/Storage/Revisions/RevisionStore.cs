@@ -274,7 +274,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         }
     }
 
-    public long ReadFreeDiskBytes()
+    public long? ReadFreeDiskBytes()
     {
         try
         {
@@ -282,7 +282,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return long.MaxValue;
+            return null;
         }
     }
 

@@ -137,7 +137,7 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
         }
     }
 
-    public long ReadFreeDiskBytes() => _current.Revisions.ReadFreeDiskBytes();
+    public long? ReadFreeDiskBytes() => _current.Revisions.ReadFreeDiskBytes();
 
     public Action? CreatePace() => clients is null ? null : _current.Revisions.CreateScanPacer(clients).Pause;
 
