@@ -58,7 +58,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
         return WaitUntilAsync(() => stateMachine.Kv.FinishedCompactRevision >= revision, cancellation);
     }
 
-    /// <summary>Deletes all obsolete records of the compactions accepted before the call, including those that these compactions have left in the store.</summary>
+    /// <summary>Deletes all obsolete records of the compactions accepted before the call.</summary>
     public Task PurgeAsync(CancellationToken cancellation)
     {
         long revision = stateMachine.Kv.RequestPurge();

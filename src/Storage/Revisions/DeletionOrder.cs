@@ -4,9 +4,9 @@ using WebEtcd.Storage.Disk;
 namespace WebEtcd.Storage.Revisions;
 
 /// <summary>
-/// Finds the obsolete deletions that must be copied to the end of the log. A checkpoint may cut the log at any step of a compaction. If a deletion were gone then
-/// and an older value of its key were not, the key would exist again after a restart. A compaction frees the log from its start, so
-/// that can only happen if an earlier compaction has moved the value behind the deletion.
+/// Finds the obsolete deletions that must be copied to the end of the log. A checkpoint may cut the log at any step of a compaction.
+/// If a deletion were gone then and an older value of its key were not, the key would exist again after a restart. A compaction frees
+/// the log from its start, so that can only happen if an earlier compaction has moved the value behind the deletion.
 /// <para>Keys are compared by a hash. A collision only keeps a deletion for another pass.</para>
 /// </summary>
 internal sealed class DeletionOrder(RevisionLayout layout)

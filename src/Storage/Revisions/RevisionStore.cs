@@ -316,7 +316,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
     }
 
     /// <summary>The range of the log for a checkpoint: from the first address that is still needed to the last appended record. Apply thread only.</summary>
-    internal CheckpointRange CurrentRange() => new(_store.Log.BeginAddress, _store.Log.TailAddress, Interlocked.Read(ref _records), _store.IndexSize * HashBucketBytes);
+    /// <remarks>A start counts two copies of a record once, and a compaction drops both. So the count can fall below zero.</remarks>
+    internal CheckpointRange CurrentRange() =>
+        new(_store.Log.BeginAddress, _store.Log.TailAddress, Math.Max(0, RecordCount), _store.IndexSize * HashBucketBytes);
 
     /// <summary>Makes all records before the end of a checkpoint durable.</summary>
     internal void MakeDurable(CheckpointRange range)
