@@ -10,7 +10,6 @@
   const user = document.querySelector("meta[name=webetcd-user]")?.content ?? "";
   let drafts = [];
   let from = "";
-  let isSigningOut = false;
   // Names of drafts that were saved or discarded. Their fields are removed later, and must not store the draft again.
   const done = new Set();
 
@@ -97,7 +96,7 @@
     // Stores the drafts before the page loads again from the same node.
     keep() {
       try {
-        const now = isSigningOut ? [] : all();
+        const now = all();
         if (now.length > 0) {
           sessionStorage.setItem(storageKey, JSON.stringify({ address: address(), user, drafts: now }));
         }
@@ -167,11 +166,5 @@
     webetcdActions.showLoss(loss[0]);
   }
 
-  document.addEventListener("submit", (event) => {
-    if (event.target.getAttribute("action")?.endsWith("ui/logout")) {
-      isSigningOut = true;
-      sessionStorage.removeItem(storageKey);
-    }
-  });
   window.addEventListener("pagehide", () => window.webetcdDrafts.keep());
 })();

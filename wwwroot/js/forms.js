@@ -7,7 +7,7 @@
   // These buttons work without the node.
   const localButtons = [
     "#messages *", "theme-switch *", "code-view *", ".rowedit *", "[data-copy]", "[data-format]", "[data-menu-open]", "[data-palette-open]",
-    ".replay__play", ".replay__back", "[popovertarget]:not(.menu__item)",
+    ".replay__play", ".replay__back", "[data-close]", "[popovertarget]:not(.menu__item)",
   ].join();
 
   // The last event of each field, until the node is known to have it.

@@ -1,9 +1,24 @@
-// Says on the login page what happened to the page that was open before.
+// Runs on the login page: finds a session that the request lacked, and says what happened to the page that was open before.
 "use strict";
 (() => {
+  const page = document.querySelector("main");
+
+  // A link from another site comes without the session cookie. A request of this page has it.
+  if (page.dataset.session === "none" && !webetcdSession.followsSignOut && !page.querySelector("[role=alert]")) {
+    webetcdSession.read(location.href).then((again) => {
+      if (again?.dataset.session === "valid") {
+        document.title = again.ownerDocument.title;
+        page.replaceWith(again);
+      }
+    });
+  }
+
   const note = document.getElementById("moved");
   let kept = null;
   try {
+    if (webetcdSession.followsSignOut && page.dataset.session !== "valid") {
+      sessionStorage.removeItem("webetcd-drafts");
+    }
     kept = JSON.parse(sessionStorage.getItem("webetcd-drafts") ?? "null");
   } catch { /* Without storage there is nothing to say. */ }
   if (!note || !kept) {

@@ -8,7 +8,8 @@
   let ticket = "";
 
   const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-  const show = (sentence) => {
+  const show = (words) => {
+    const sentence = words.replace(/^this node/, "This node");
     if (text.textContent !== sentence) {
       text.textContent = sentence;
     }
@@ -19,7 +20,7 @@
     webetcdDrafts.keep();
     location.reload();
   };
-  const here = document.querySelector("meta[name=webetcd-node]")?.content || "This node";
+  const here = document.querySelector("meta[name=webetcd-node]")?.content || "this node";
   const others = [...document.querySelectorAll("meta[name=webetcd-member]")]
     .map((member) => ({ origin: member.content, name: member.dataset.name, cluster: member.dataset.cluster }))
     .filter((member) => member.origin !== location.origin);
@@ -50,9 +51,17 @@
     }
   }
 
+  function awaitSecret() {
+    if (webetcdShownOnce.isOpen()) {
+      show("This page must load again. It waits until you close the dialog, whose secret is not shown again.");
+    }
+    return webetcdShownOnce.released();
+  }
+
   // Loads the page again, and ends all other attempts. After an ended session, the node asks for a sign-in first.
-  function loadAgain(answer) {
+  async function loadAgain(answer) {
     lostAt = -1;
+    await awaitSecret();
     show(answer === "sign-in" ? "Your session has ended. Opening the sign-in…" : `${here} answers again. Loading the page…`);
     reload();
   }
@@ -162,6 +171,11 @@
           return;
         }
         await wait(1000);
+        found = findOther();
+        continue;
+      }
+      if (member && webetcdShownOnce.isOpen()) {
+        await awaitSecret();
         found = findOther();
         continue;
       }
@@ -305,7 +319,7 @@
     dropDraft: (...names) => names.forEach((name) => webetcdDrafts.drop(name)),
     // Returns before the page unloads. A call that the node waits for in vain would end its circuit with an error.
     openLogin(address) {
-      setTimeout(() => location.assign(new URL(address, document.baseURI)));
+      webetcdShownOnce.released().then(() => setTimeout(() => location.assign(new URL(address, document.baseURI))));
     },
     // Asks members that the own node cannot reach. Returns "ready", "alive" or "" for each name.
     askMembers: (names) => Promise.all(names.map((name) => {

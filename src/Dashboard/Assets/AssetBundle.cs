@@ -22,7 +22,7 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     [
         "js/keyboard.js", "js/messages.js", "js/actions.js", "js/forms.js", "js/results.js", "js/paste.js",
         "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/waiting.js", "js/rows.js", "js/keys.js",
-        "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/start.js",
+        "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js", "js/start.js",
     ]);
 
     /// <summary>Scripts for pages that show a value.</summary>
@@ -34,7 +34,10 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     /// <summary>Scripts for pages that draw the cluster.</summary>
     public static readonly AssetBundle Drawing = new("js/drawing.js", ["js/cluster.js"]);
 
-    public static readonly IReadOnlyList<AssetBundle> All = [Styles, Head, Scripts, Viewer, Editor, Drawing];
+    /// <summary>Scripts for the pages of the login.</summary>
+    public static readonly AssetBundle SignIn = new("js/login.js", ["js/session.js", "js/sign-in.js"]);
+
+    public static readonly IReadOnlyList<AssetBundle> All = [Styles, Head, Scripts, Viewer, Editor, Drawing, SignIn];
 
     /// <exception cref="InvalidOperationException">A part is missing.</exception>
     public Asset Join(IReadOnlyDictionary<string, byte[]> files)

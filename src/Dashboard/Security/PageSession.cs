@@ -63,8 +63,7 @@ internal static class PageSession
 
         try
         {
-            var call = new CallContext { Token = token, Peer = AddressOf(http), Api = Api, IsFromPage = true, Cancellation = http.RequestAborted };
-            return (await callerService.NameAsync(call), null);
+            return (await callerService.NameAsync(CallOf(http, token)), null);
         }
         catch (EtcdException refusal)
         {
@@ -89,16 +88,24 @@ internal static class PageSession
         return http.Features.Get<IForwardedClient>()?.Address ?? (sender is { IsIPv4MappedToIPv6: true } ? sender.MapToIPv4() : sender)?.ToString() ?? "";
     }
 
-    /// <summary>Sets the cookie. Ends the login that it replaces, because no later sign-out could.</summary>
+    /// <summary>Sets the cookie. The login that it had continues or ends, as <see cref="ISignOutService.ReplaceAsync"/> decides.</summary>
     public static async Task BeginAsync(HttpContext http, string token)
     {
-        if (TokenOf(http) != token)
+        if (TokenOf(http) is { } previous && http.RequestServices.GetService<ISignOutService>() is { } signOuts)
         {
-            await EndLoginAsync(http);
+            token = await signOuts.ReplaceAsync(previous, token);
         }
 
         http.Response.Cookies.Append(CookieOf(http), token, Options(http));
     }
+
+    /// <summary>Whether the browser has no login, or one that a sign-out has ended. A login that has expired does not count.</summary>
+    public static bool IsSignedOut(HttpContext http) =>
+        TokenOf(http) is not { } token || http.RequestServices.GetService<ISignOutService>()?.IsSignedOut(token) == true;
+
+    /// <summary>The context of a service call for a request without a circuit.</summary>
+    public static CallContext CallOf(HttpContext http, string token) =>
+        new() { Token = token, Peer = AddressOf(http), Api = Api, IsFromPage = true, Cancellation = http.RequestAborted };
 
     /// <summary>Ends the login of the browser's cookie, whose token the circuits of other tabs hold too.</summary>
     public static Task EndLoginAsync(HttpContext http) =>

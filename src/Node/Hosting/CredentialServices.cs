@@ -41,6 +41,7 @@ internal static class CredentialServices
                 p.GetRequiredService<ITokenFormat>(),
                 p.GetRequiredService<SimpleTokens>(),
                 p.GetRequiredService<LocalSessions>(),
+                machine.Auth,
                 p.GetRequiredService<SecurityOptions>(),
                 p.GetRequiredService<IPeerTransport>(),
                 () => machine.Membership.OthersThan(memberId),

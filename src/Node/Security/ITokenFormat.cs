@@ -22,6 +22,12 @@ internal interface ITokenFormat
 
     /// <summary>Returns the user of a token; null if the token is not valid. Does not extend the token's life.</summary>
     string? OwnerOf(string token);
+
+    /// <summary>
+    /// Returns a token that belongs to the login of <paramref name="previous"/>, and lasts as long as the newer of two valid tokens.
+    /// Null if this member cannot create one. A token that is extended by its use needs none.
+    /// </summary>
+    string? Renew(string previous, string token) => null;
 }
 
 /// <summary>Identifies a login without revealing its token.</summary>

@@ -17,29 +17,70 @@ namespace WebEtcd.Node.Security;
 /// </summary>
 internal sealed class JwtTokens(TokenOptions options, JwtKey key, TimeProvider time) : ITokenFormat
 {
+    /// <summary>In a renewed token, the fingerprint of the first token of its login.</summary>
+    private const string LoginClaim = "webetcd_login";
+
+    private static readonly byte[] LoginClaimBytes = Encoding.UTF8.GetBytes(LoginClaim);
     private static readonly EtcdError VerifyOnly = new(StatusCode.Unknown, "auth: token signing attempted with verify-only key");
 
     public TokenDraft Begin() => key.CanSign ? new TokenDraft("", "") : throw new EtcdException(VerifyOnly);
 
-    public string Finish(TokenDraft draft, string index, string user, ulong revision)
+    /// <summary>
+    /// Returns the fingerprint that all tokens of a renewed login share; null for other tokens.
+    /// It does not verify the token, so use it only to refuse one.
+    /// </summary>
+    public static string? FirstLoginOf(string token)
     {
-        byte[] header = JsonText.Of(new JsonObject { ["alg"] = options.SignMethod!, ["typ"] = "JWT" });
-        byte[] claims = JsonText.Of(new JsonObject
+        if (token.Split('.') is not [_, var part, _] || Decode(part) is not { } claims || claims.AsSpan().IndexOf(LoginClaimBytes) < 0)
         {
-            ["username"] = user,
-            ["revision"] = revision,
-            ["exp"] = (time.GetUtcNow() + options.TimeToLive).ToUnixTimeSeconds(),
+            return null;
+        }
 
-            // Without it, two logins within a second would get the same token, and a sign-out would end both.
-            ["jti"] = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(12)),
-        });
-        string signedText = Base64Url.EncodeToString(header) + "." + Base64Url.EncodeToString(claims);
-        return signedText + "." + Base64Url.EncodeToString(key.Sign(Encoding.ASCII.GetBytes(signedText)));
+        try
+        {
+            using var parsed = JsonDocument.Parse(claims);
+            return parsed.RootElement.TryGetProperty(LoginClaim, out JsonElement login) ? login.GetString() : null;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    public string Finish(TokenDraft draft, string index, string user, ulong revision) => Sign(new JsonObject
+    {
+        ["username"] = user,
+        ["revision"] = revision,
+        ["exp"] = (time.GetUtcNow() + options.TimeToLive).ToUnixTimeSeconds(),
+
+        // Without it, two logins within a second would get the same token, and a sign-out would end both.
+        ["jti"] = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(12)),
+    });
+
+    public string? Renew(string previous, string token)
+    {
+        if (!key.CanSign || Read(previous) is null || Read(token) is null)
+        {
+            return null;
+        }
+
+        JsonObject newer = new[] { token, previous }
+            .Select(each => JsonNode.Parse(Decode(each.Split('.')[1])!)!.AsObject())
+            .MaxBy(claims => ((double)claims["revision"]!, (double?)claims["exp"]))!;
+        newer[LoginClaim] = FirstLoginOf(previous) ?? TokenFingerprint.OfToken(previous);
+        return Sign(newer);
     }
 
     public ValueTask<AuthIdentity?> ReadAsync(string token, ulong revision, CancellationToken cancellation) => ValueTask.FromResult(Read(token));
 
     public string? OwnerOf(string token) => Read(token)?.User;
+
+    private string Sign(JsonObject claims)
+    {
+        byte[] header = JsonText.Of(new JsonObject { ["alg"] = options.SignMethod!, ["typ"] = "JWT" });
+        string signedText = Base64Url.EncodeToString(header) + "." + Base64Url.EncodeToString(JsonText.Of(claims));
+        return signedText + "." + Base64Url.EncodeToString(key.Sign(Encoding.ASCII.GetBytes(signedText)));
+    }
 
     private AuthIdentity? Read(string token)
     {

@@ -25,7 +25,12 @@ internal sealed class SignOutList(TimeProvider time)
 
     private long NowMs => (long)time.GetElapsedTime(_startedAt).TotalMilliseconds;
 
-    public bool Contains(string token) => _hasRows && _rows.ContainsKey(TokenFingerprint.OfToken(token));
+    /// <summary>The fingerprints by which a token can be signed out: its own, and that of the login that it has renewed.</summary>
+    public static string[] FingerprintsOf(string token) => JwtTokens.FirstLoginOf(token) is { } first
+        ? [TokenFingerprint.OfToken(token), first]
+        : [TokenFingerprint.OfToken(token)];
+
+    public bool Contains(string token) => _hasRows && FingerprintsOf(token).Any(_rows.ContainsKey);
 
     public void Add(IEnumerable<SignOutRow> rows)
     {

@@ -4,6 +4,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.Node.Security;
 
@@ -18,6 +19,7 @@ internal sealed class SignOutService(
     ITokenFormat tokens,
     SimpleTokens simpleTokens,
     LocalSessions sessions,
+    AuthStore auth,
     SecurityOptions options,
     IPeerTransport peers,
     Func<IReadOnlyList<ulong>> findOthers,
@@ -45,16 +47,44 @@ internal sealed class SignOutService(
         TimeSpan life = options.AuthToken.SignMethod is null
             ? TimeSpan.FromSeconds(options.AuthTokenTtlSeconds)
             : options.AuthToken.TimeToLive;
-        var row = new SignOutRow
+        long remainingMs = (long)(life.TotalMilliseconds + ExtraRetention.TotalMilliseconds);
+        var request = new SignOutsRequest();
+        foreach (string fingerprint in SignOutList.FingerprintsOf(token))
         {
-            Fingerprint = TokenFingerprint.OfToken(token),
-            User = owner.User,
-            RemainingMs = (long)(life.TotalMilliseconds + ExtraRetention.TotalMilliseconds),
-        };
-        var request = new SignOutsRequest { Rows = { row } };
+            request.Rows.Add(new SignOutRow { Fingerprint = fingerprint, User = owner.User, RemainingMs = remainingMs });
+        }
+
         Answer(request);
         await Task.WhenAll(findOthers().Select(member => SendAsync(member, request, CancellationToken.None)));
     }
+
+    public async Task<string> ReplaceAsync(string previous, string token)
+    {
+        if (previous == token)
+        {
+            return token;
+        }
+
+        AuthState state = auth.State;
+        if (await FindLoginAsync(previous, state) is { } old && (await FindLoginAsync(token, state))?.User == old.User)
+        {
+            if (tokens.Renew(previous, token) is { } renewed)
+            {
+                return renewed;
+            }
+
+            // The browser never gets the token of a new sign-in, so that one needs no sign-out.
+            if (old.Revision >= state.Revision)
+            {
+                return previous;
+            }
+        }
+
+        await SignOutAsync(previous);
+        return token;
+    }
+
+    public bool IsSignedOut(string token) => list.Contains(token);
 
     public SignOutsResponse Answer(SignOutsRequest request)
     {
@@ -93,6 +123,17 @@ internal sealed class SignOutService(
         {
             await SendMissingAsync(stoppingToken);
         }
+    }
+
+    /// <summary>Returns null for a named token, whose limits make it another login than that of its user.</summary>
+    private async ValueTask<AuthIdentity?> FindLoginAsync(string token, AuthState state)
+    {
+        if (sessions.NameOf(token, state) is { } user)
+        {
+            return new AuthIdentity(user, state.Revision);
+        }
+
+        return list.Contains(token) ? null : await tokens.ReadAsync(token, state.Revision, CancellationToken.None);
     }
 
     private async Task SendMissingAsync(ulong member, CancellationToken cancellation)

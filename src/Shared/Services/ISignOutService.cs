@@ -8,4 +8,15 @@ public interface ISignOutService
     /// Does nothing for an invalid token, or for a named token, which only its revocation ends.
     /// </summary>
     Task SignOutAsync(string token);
+
+    /// <summary>
+    /// Returns the token for a browser that has one login and gets another. For the same user, the two become one login,
+    /// so its tabs continue and one sign-out ends them all. Otherwise the previous login ends.
+    /// </summary>
+    /// <param name="previous">The token of the browser, valid or not.</param>
+    /// <param name="token">A valid token.</param>
+    Task<string> ReplaceAsync(string previous, string token);
+
+    /// <summary>Whether a sign-out has ended the login of a token. False for one that has only expired.</summary>
+    bool IsSignedOut(string token);
 }

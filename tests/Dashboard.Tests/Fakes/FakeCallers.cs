@@ -27,6 +27,19 @@ internal sealed class FakeCallers : ICallerService, ISignOutService
         return Task.CompletedTask;
     }
 
+    public async Task<string> ReplaceAsync(string previous, string token)
+    {
+        if (Names.GetValueOrDefault(previous) == Names.GetValueOrDefault(token))
+        {
+            return previous;
+        }
+
+        await SignOutAsync(previous);
+        return token;
+    }
+
+    public bool IsSignedOut(string token) => SignedOut.Contains(token);
+
     public async ValueTask<bool> IsRootAsync(CallContext context)
     {
         await NameAsync(context);

@@ -16,7 +16,7 @@ internal sealed class PageHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    private PageHost(DashboardRestrictions? switches, ClusterLabel? label)
+    private PageHost(DashboardRestrictions? switches, ClusterLabel? label, TimeProvider? time)
     {
         Auth = new FakeAuthService(Access);
         Upkeep = new FakeMaintenanceService(Observer);
@@ -35,13 +35,17 @@ internal sealed class PageHost : IAsyncDisposable
         builder.Services.AddSingleton<IKeyValueService>(new FakeKeyValueService(new FakeStore()));
         builder.Services.AddSingleton<ILeaseService>(new FakeLeaseService());
         builder.Services.AddSingleton<IAccessService>(Access);
-        builder.Services.AddSingleton<IRunLog>(new FakeRunLog(new FakeStore()));
+        builder.Services.AddSingleton<IChangeLogService>(new FakeChangeLogService(Store));
+        builder.Services.AddSingleton<IRunLog>(new FakeRunLog(Store));
+        builder.Services.AddSingleton(time ?? TimeProvider.System);
         builder.Services.AddDashboard(switches, label);
         _app = builder.Build();
         _app.MapDashboard();
     }
 
     public FakeObserver Observer { get; } = new(Views.Cluster(1));
+
+    public FakeStore Store { get; } = new();
 
     public FakeAccess Access { get; } = new();
 
@@ -60,9 +64,9 @@ internal sealed class PageHost : IAsyncDisposable
     /// <summary>Does not follow redirects or store cookies.</summary>
     public HttpClient Client { get; private set; } = null!;
 
-    public static async Task<PageHost> StartAsync(DashboardRestrictions? switches = null, ClusterLabel? label = null)
+    public static async Task<PageHost> StartAsync(DashboardRestrictions? switches = null, ClusterLabel? label = null, TimeProvider? time = null)
     {
-        PageHost host = new(switches, label);
+        PageHost host = new(switches, label, time);
         await host._app.StartAsync();
         host.Client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false }) { BaseAddress = new Uri(host._app.Urls.First()) };
         return host;

@@ -1,5 +1,8 @@
 using System.Net;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Security;
 
@@ -50,6 +53,63 @@ public sealed class LoginTests
         Assert.DoesNotContain("name=\"to\"", form, StringComparison.Ordinal);
         using HttpResponseMessage welcome = await SignInAsync(host, "right", to);
         Assert.Equal("/ui", welcome.Headers.Location?.OriginalString);
+    }
+
+    [Theory]
+    [InlineData(null, "none")]
+    [InlineData("signed-out", "none")]
+    [InlineData("expired", "ended")]
+    [InlineData("token-1", "valid")]
+    public async Task The_login_tells_the_state_of_the_cookie_and_never_continues_by_itself(string? cookie, string session)
+    {
+        await using PageHost host = await StartAsync(cookie);
+        host.Callers.SignedOut.Add("signed-out");
+        string page = await host.Client.GetStringAsync(new Uri("/ui/login?to=/ui/leases", UriKind.Relative), TestContext.Current.CancellationToken);
+        Assert.Contains($"data-session=\"{session}\"", page, StringComparison.Ordinal);
+        Assert.Equal(session == "valid", page.Contains("href=\"ui/leases\">Continue</a>", StringComparison.Ordinal));
+        Assert.Equal(session != "valid", page.Contains("name=\"password\"", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_wrong_password_neither_continues_nor_ends_the_login_of_the_browser()
+    {
+        await using PageHost host = await StartAsync("token-1");
+        using HttpResponseMessage refused = await SignInAsync(host, "wrong", Wanted);
+        Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
+        Assert.False(refused.Headers.Contains("Set-Cookie"));
+        Assert.Empty(host.Callers.SignedOut);
+    }
+
+    [Theory]
+    [InlineData("root", 0, false, true)]
+    [InlineData("root", 0, true, false)]
+    [InlineData("root", 60, false, false)]
+    [InlineData("ann", 0, false, false)]
+    public async Task A_sign_out_asks_only_before_it_may_stop_a_running_operation_of_the_user(string owner, int idleMinutes, bool confirms, bool asks)
+    {
+        await using PageHost host = await StartAsync("token-1");
+        RunRecord run = new() { Mark = RunMark.Create(RunKind.Rename, 5).ToString(), Total = 9, MemberId = 2 };
+        long timeMs = Views.Start.AddMinutes(-idleMinutes).ToUnixTimeMilliseconds();
+        host.Store.Runs.Apply(new RunStep { Run = run }, written: 3, owner, token: "", timeMs);
+
+        using FormUrlEncodedContent form = new([new(confirms ? "stop" : "to", "/ui/leases")]);
+        using HttpResponseMessage answer = await host.Client.PostAsync(new Uri("/ui/logout", UriKind.Relative), form, TestContext.Current.CancellationToken);
+        string page = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(asks, page.Contains("3 of 9 keys renamed", StringComparison.Ordinal));
+        Assert.Equal(asks, page.Contains("href=\"ui/leases\">Stay signed in", StringComparison.Ordinal));
+        Assert.Equal((!asks, !asks), (host.Callers.IsSignedOut("token-1"), answer.Headers.Contains("Set-Cookie")));
+    }
+
+    private static async Task<PageHost> StartAsync(string? cookie)
+    {
+        PageHost host = await PageHost.StartAsync(time: new FixedTime(Views.Start));
+        host.Callers.Names["token-1"] = "root";
+        if (cookie is not null)
+        {
+            host.Client.DefaultRequestHeaders.Add("Cookie", $"webetcd-session-cdf818194e3a8c32={cookie}");
+        }
+
+        return host;
     }
 
     private static async Task<string?> LeadsToAsync(PageHost host, HttpMethod method, string address)

@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Cli;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
@@ -129,6 +130,72 @@ public sealed class JwtTests : IDisposable
 
         await node.Get<ISignOutService>().SignOutAsync(root.Token!);
         Assert.Equal(EtcdErrors.InvalidAuthToken, await TokenNode.ErrorOfAsync(callers.NameAsync(root)));
+    }
+
+    [Fact]
+    public async Task A_sign_out_is_kept_for_the_whole_life_of_a_token()
+    {
+        var time = new ManualTime();
+        string kind = $"jwt,sign-method=HS256,priv-key={OptionsOf("HS256", "one").PrivateKeyFile},ttl=168h";
+        await using AuthNode node = await AuthNode.StartAsync(
+            Directory.CreateTempSubdirectory("webetcd-jwt-").FullName, ["--auth-token", kind], services => services.AddSingleton(new SignOutList(time)));
+        await node.EnableAsync();
+        CallContext root = await node.LoginAsync("root", "rpw");
+        await node.Get<ISignOutService>().SignOutAsync(root.Token!);
+
+        time.Advance(TimeSpan.FromDays(6));
+        node.Get<SignOutList>().RemoveExpired();
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await node.PutAsync("k", root));
+        time.Advance(TimeSpan.FromDays(3));
+        node.Get<SignOutList>().RemoveExpired();
+        Assert.False(node.Get<SignOutList>().HasRows);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Each_token_of_a_renewed_login_signs_out_all_of_them(int leaving)
+    {
+        await using AuthNode node = await StartNodeAsync();
+        ISignOutService signOuts = node.Get<ISignOutService>();
+        CallContext other = await node.LoginAsync("root", "rpw");
+        List<string> tokens = [(await node.LoginAsync("root", "rpw")).Token!];
+        for (int i = 0; i < 2; i++)
+        {
+            // This outdates the earlier tokens, with which root still manages users.
+            await node.AddUserAsync($"user{i}", "pw", new CallContext { Token = tokens[0] });
+            tokens.Add(await signOuts.ReplaceAsync(tokens[^1], (await node.LoginAsync("root", "rpw")).Token!));
+            Assert.Null(await node.PutAsync("k", new CallContext { Token = tokens[^1] }));
+        }
+
+        Assert.DoesNotContain(tokens, signOuts.IsSignedOut);
+        await signOuts.SignOutAsync(tokens[leaving]);
+        foreach (string token in tokens)
+        {
+            Assert.Equal(EtcdErrors.InvalidAuthToken, await node.PutAsync("k", new CallContext { Token = token }));
+        }
+
+        Assert.False(signOuts.IsSignedOut(other.Token!));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_renewed_token_lasts_as_long_as_the_newer_one(bool isPreviousNewer)
+    {
+        var time = new ManualTime();
+        TokenOptions options = OptionsOf("HS256", "one");
+        JwtTokens tokens = new(options, JwtKey.Load(options), time);
+        string older = tokens.Finish(tokens.Begin(), "5", "alice", 3);
+        time.Advance(options.TimeToLive - TimeSpan.FromSeconds(5));
+        string newer = tokens.Finish(tokens.Begin(), "6", "alice", 3);
+        string renewed = (isPreviousNewer ? tokens.Renew(newer, older) : tokens.Renew(older, newer))!;
+
+        time.Advance(options.TimeToLive - TimeSpan.FromSeconds(5));
+        Assert.Equal((null, "alice"), (tokens.OwnerOf(older), tokens.OwnerOf(renewed)));
+        time.Advance(TimeSpan.FromSeconds(10));
+        Assert.Null(tokens.OwnerOf(renewed));
     }
 
     [Fact]

@@ -7,6 +7,7 @@ using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
 
@@ -78,6 +79,45 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_running_service_sends_its_rows_without_being_asked()
+    {
+        Start(0, TimeProvider.System);
+        _lists[0].Add([RowOf("1.1", "ann")]);
+        await _members[0].StartAsync(TestContext.Current.CancellationToken);
+        using var deadline = new CancellationTokenSource(Patience.Long);
+        while (!_lists.All(list => list.Contains("1.1")))
+        {
+            await Task.Delay(20, deadline.Token);
+        }
+
+        await _members[0].StopAsync(TestContext.Current.CancellationToken);
+    }
+
+    [Theory]
+    [InlineData("root", "rpw", true)]
+    [InlineData("alice", "apw", false)]
+    public async Task A_second_sign_in_continues_the_login_of_the_same_user_and_ends_that_of_another(string user, string password, bool continues)
+    {
+        ISignOutService signOuts = _node.Get<ISignOutService>();
+        CallContext first = await _node.LoginAsync("root", "rpw");
+        CallContext second = await _node.LoginAsync(user, password);
+        Assert.Equal(continues ? first.Token : second.Token, await signOuts.ReplaceAsync(first.Token!, second.Token!));
+        Assert.Equal(continues ? null : EtcdErrors.InvalidAuthToken, await _node.PutAsync("k", first));
+        Assert.Equal(!continues, signOuts.IsSignedOut(first.Token!));
+    }
+
+    [Fact]
+    public async Task A_named_token_is_another_login_than_that_of_its_user()
+    {
+        ISignOutService signOuts = _node.Get<ISignOutService>();
+        string named = (await _node.CreateTokenAsync("alice")).Secret;
+        string login = (await _node.LoginAsync("alice", "apw")).Token!;
+        Assert.Equal(login, await signOuts.ReplaceAsync(named, login));
+        Assert.Equal(named, await signOuts.ReplaceAsync(login, named));
+        Assert.True(signOuts.IsSignedOut(login));
+    }
+
+    [Fact]
     public async Task Rows_are_sent_once_and_again_after_a_restart()
     {
         const int Rows = (2 * SignOutList.MaxRowsPerCall) + 1;
@@ -125,7 +165,7 @@ public sealed class SignOutTests : IAsyncLifetime
     private Task SendAsync(params int[] senders) =>
         Task.WhenAll(senders.Select(sender => _members[sender].SendMissingAsync(TestContext.Current.CancellationToken)));
 
-    private void Start(ulong member)
+    private void Start(ulong member, TimeProvider? time = null)
     {
         _lists[member] = new SignOutList(_time);
         _members[member] = new SignOutService(
@@ -133,10 +173,11 @@ public sealed class SignOutTests : IAsyncLifetime
             _node.Get<ITokenFormat>(),
             _node.Get<SimpleTokens>(),
             _node.Get<LocalSessions>(),
+            _node.Runtime.State.Machine.Auth,
             _node.Get<SecurityOptions>(),
             new FakeLinks { Answer = Answer },
             () => [(member + 1) % 3, (member + 2) % 3],
-            new NoTimeouts());
+            time ?? new NoTimeouts());
     }
 
     private ReadOnlyMemory<byte> Answer(ulong member, PeerMethod method, ReadOnlyMemory<byte> bytes)

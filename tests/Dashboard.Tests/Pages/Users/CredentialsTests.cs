@@ -29,7 +29,7 @@ public sealed class CredentialsTests
         Assert.Contains(FakeCredentials.Secret, page.Markup, StringComparison.Ordinal);
         Assert.True(context.Credentials.Tokens is [{ User: "alice", IsReadOnly: true, ExpiresAt: not null }]);
 
-        await page.Find("dialog .button--primary").ClickAsync();
+        page.Find("dialog[data-shown-once]:has([data-close])").TriggerEvent("onclose", EventArgs.Empty);
         page.Render(list => list.Add(p => p.IsAdding, false));
         Assert.DoesNotContain(FakeCredentials.Secret, page.Markup, StringComparison.Ordinal);
         Assert.Contains("/app/", page.Find(".row--token").TextContent, StringComparison.Ordinal);

@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Harness;
+using WebEtcd.SystemTests.Keys;
 using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys.Access;
@@ -65,8 +67,101 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
         await ClusterUsers.SignInAsync(window.Page);
         await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("old");
 
-        // The new login has ended the one that it replaced.
+        // The outdated token belongs to the same login.
+        await ExpectStatusAsync(cluster.Members[0], token, HttpStatusCode.OK);
+        await ClickAsync(window, "Sign out");
         await ExpectStatusAsync(cluster.Members[0], token, HttpStatusCode.Unauthorized);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_link_from_another_site_and_a_second_sign_in_end_no_tab(bool usesJwt)
+    {
+        await using ServerCluster cluster = Prepare(size: 1, usesJwt);
+        Uri address = await StartAsync(cluster);
+        await using Window window = await chromium.OpenAsync(address);
+        await using Window waiting = await window.OpenTabAsync();
+        await waiting.Page.GotoAsync(KeyPage);
+        await waiting.Page.WaitForLoadStateAsync(LoadState.NetworkIdle);
+        await window.Page.GotoAsync(KeyPage);
+        await ClusterUsers.SignInAsync(window.Page);
+        string first = await TokenOfAsync(window);
+
+        await ClusterUsers.SignInAsync(waiting.Page);
+        await ExpectStatusAsync(cluster.Members[0], first, HttpStatusCode.OK);
+
+        // For a browser, localhost and 127.0.0.1 are two sites.
+        await waiting.Page.GotoAsync($"http://localhost:{address.Port}/livez");
+        await waiting.Page.EvaluateAsync("link => { location.href = link; }", new Uri(address, "/ui/leases").ToString());
+        await Expect(waiting.Page.Locator("h1")).ToHaveTextAsync("Signed in");
+        await waiting.Page.GetByRole(AriaRole.Link, new() { Name = "Continue" }).ClickAsync();
+        await Expect(waiting.Page.Locator("h1")).ToHaveTextAsync("Leases");
+        await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("old");
+
+        string last = await TokenOfAsync(window);
+        await ClickAsync(waiting, "Sign out");
+        await Expect(window.Page.Locator("h1")).ToHaveTextAsync("Sign in");
+        await ExpectStatusAsync(cluster.Members[0], first, HttpStatusCode.Unauthorized);
+        await ExpectStatusAsync(cluster.Members[0], last, HttpStatusCode.Unauthorized);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_password_outlasts_the_JWT_but_not_a_sign_out(bool signsOut)
+    {
+        await using ServerCluster cluster = Prepare(size: 1, usesJwt: true);
+        await using Window window = await chromium.OpenAsync(await StartAsync(cluster));
+        IPage page = window.Page;
+        await page.GotoAsync("/ui/keys?prefix=/a/");
+        await ClusterUsers.SignInAsync(page);
+        await ClickAsync(window, "Share…");
+        await page.Locator("input[name=share-person]").FillAsync("bob");
+        await page.RunAndWaitForRequestFinishedAsync(() => ClickAsync(window, "Share"), new() { Predicate = IsSessionCheck });
+
+        await using Window tab = await window.OpenTabAsync();
+        await tab.Page.GotoAsync("/ui");
+        await ClusterUsers.SignInAsync(tab.Page);
+        await page.WaitForRequestFinishedAsync(new() { Predicate = IsSessionCheck });
+        await Expect(page.Locator("dialog[open]")).ToContainTextAsync("It is not shown again.");
+
+        await (signsOut ? ClickAsync(tab, "Sign out") : ClickAsync(window, "Done"));
+        await Expect(page.Locator("h1")).ToHaveTextAsync(signsOut ? "Sign in" : "Signed in");
+
+        static bool IsSessionCheck(IRequest request) => request.ResourceType == "fetch" && request.Url.EndsWith("/ui/login", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_sign_out_asks_before_it_stops_a_bulk_operation_and_keeps_drafts_until_then()
+    {
+        await using ServerCluster cluster = Prepare(size: 1, usesJwt: false);
+        await using Window window = await chromium.OpenAsync(await StartAsync(cluster));
+        using KeysClient keys = new(cluster.Members[0].Ports.ClientUrl);
+        (string, string) root = ("Authorization", $"Bearer {await ClusterUsers.LogInAsync(cluster.Members[0])}");
+        byte[] file = JsonSerializer.SerializeToUtf8Bytes(Enumerable.Range(0, 2000).ToDictionary(i => $"{i:d4}", _ => "v"));
+        (await keys.SendAsync("POST", "/import/old", file, root)).Ok();
+
+        // The limit keeps the operation from ending.
+        (await keys.PutAsync("/limits/new", """{"maxWritesPerSecond": 2}""", root)).Ok();
+        IPage page = window.Page;
+        await page.GotoAsync("/ui/copy?from=old/&to=new/&rename=1");
+        await ClusterUsers.SignInAsync(page);
+        await page.Locator(".bulk__run .button").ClickAsync();
+        await Eventually.TrueAsync("a step", async () => (await keys.GetAsync("/runs", root)).Json.GetProperty("runs").GetArrayLength() > 0);
+        await window.GoAsync("/ui/keys?new=1");
+        await page.Locator("textarea[name=value]").FillAsync("unsaved");
+
+        await ClickAsync(window, "Sign out");
+        await Expect(page.Locator("main")).ToContainTextAsync("keys renamed from old/ to new/");
+        await window.AssertCleanInBothThemesAsync("the question before a sign-out");
+        await page.GetByRole(AriaRole.Link, new() { Name = "Stay signed in" }).ClickAsync();
+        await Expect(page.Locator("textarea[name=value]")).ToHaveValueAsync("unsaved");
+
+        await ClickAsync(window, "Sign out");
+        await ClickAsync(window, "Stop and sign out");
+        await Expect(page.Locator("h1")).ToHaveTextAsync("Sign in");
+        await page.WaitForFunctionAsync("() => sessionStorage.getItem('webetcd-drafts') === null");
     }
 
     [Fact]
@@ -85,6 +180,9 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
         await window.GoAsync(KeyPage);
         await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("old");
     }
+
+    private static Task ClickAsync(Window window, string button) =>
+        window.Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
 
     private static async Task<Uri> StartAsync(ServerCluster cluster)
     {
