@@ -76,6 +76,9 @@ internal enum PeerMethod : byte
     /// <summary>Starts, reads or ends the member's recording for the trace of a request.</summary>
     Trace = 17,
 
+    /// <summary>Returns a page of the leader's leases, in the order of their time left.</summary>
+    ListLeases = 60,
+
     /// <summary>Exchanges the state of two processes that run with --join. Neither has to be a member.</summary>
     Join = 110,
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Navigation;
@@ -9,6 +10,16 @@ namespace WebEtcd.Dashboard.Navigation;
 /// <param name="Granting">The form for a new lease is open.</param>
 public sealed record LeasesAddress(long? After, long? Lease, bool Granting)
 {
+    /// <summary>The beginning of an ID or of a key; empty for all leases.</summary>
+    public string Find { get; init; } = "";
+
+    public LeaseSort Sort { get; init; }
+
+    /// <summary>In an order by time, the number of leases before the page.</summary>
+    public int Skip { get; init; }
+
+    public LeasesAddress FirstPage => this with { After = null, Skip = 0 };
+
     public string Link => PageQuery.Link(PageLinks.Leases, query => Bind(query));
 
     public static LeasesAddress Parse(string address) => new LeasesAddress(null, null, false).Bind(PageQuery.Of(address));
@@ -23,5 +34,10 @@ public sealed record LeasesAddress(long? After, long? Lease, bool Granting)
     private LeasesAddress Bind(PageQuery query) => new(
         query.Value("after", After, ParseId, id => id is { } lease ? FormatId(lease) : null),
         query.Value("lease", Lease, ParseId, id => id is { } lease ? FormatId(lease) : null),
-        query.Flag("new", Granting));
+        query.Flag("new", Granting))
+    {
+        Find = query.Text("find", Find),
+        Sort = query.Choice<LeaseSort>("order", Sort == LeaseSort.Id ? null : Sort) ?? LeaseSort.Id,
+        Skip = (int)Math.Min(query.Number("skip", Skip), LeaseQuery.MaxSkip),
+    };
 }

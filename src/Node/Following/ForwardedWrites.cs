@@ -240,7 +240,12 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.ListAsync(query, context);
         }
 
-        // etcd's API has no pages of leases.
+        // etcd's API has no search, no pages of leases, and no order by the time left. The copy has the keys, but does not count down.
+        if (query.IsSearch)
+        {
+            return await inner.ListAsync(query with { Sort = LeaseSort.Id }, context);
+        }
+
         LeaseLeasesResponse all = await LeasesAsync(new LeaseLeasesRequest(), context);
         return LeasePage.Of(all.Leases.Select(static lease => lease.ID), query);
     }

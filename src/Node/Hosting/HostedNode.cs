@@ -215,6 +215,7 @@ internal sealed class PeerCallHandlers(
         calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(observation.Answer(request)));
         calls.Add(PeerMethod.LeaseKeepAlive, leases.AnswerKeepAliveAsync);
         calls.Add(PeerMethod.LeaseTimeToLive, leases.AnswerTimeToLiveAsync);
+        calls.Add(PeerMethod.ListLeases, (request, _) => Task.FromResult(LeaseListing.Answer(node.State.Machine.Leases, request)));
         calls.Add(PeerMethod.MemberPromote, cluster.AnswerPromoteAsync);
         calls.Add(PeerMethod.HashKv, async (request, cancellation) =>
             (await reader.HashKeptAsync(HashKVRequest.Parser.ParseFrom(request.Span).Revision, cancellation)).ToByteArray());

@@ -247,17 +247,18 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context)
     {
-        await PrepareListAsync(context);
-        return stateMachine.Leases.List(query);
+        await PrepareListAsync(context, query);
+        return await LeaseListing.ListAsync(stateMachine.Leases, leaderCalls, query, clock.Time, context.Cancellation);
     }
 
-    private async ValueTask PrepareListAsync(CallContext context)
+    private async ValueTask PrepareListAsync(CallContext context, LeaseQuery query = default)
     {
         learnerGuard.RequireVoter();
         await reads.WaitAsync(context);
         if (authorizer.IsOn)
         {
-            await authorizer.RequireAsync(context, stateMachine, static (machine, _, identity) => machine.CheckLeaseListPermissions(identity));
+            await authorizer.RequireAsync(
+                context, (stateMachine, query), static (list, state, identity) => LeaseListing.Check(list.stateMachine, list.query, state, identity));
         }
     }
 

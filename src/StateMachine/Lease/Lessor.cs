@@ -316,7 +316,7 @@ public sealed class Lessor
     {
         lock (_gate)
         {
-            return LeasePage.Of(_leases.Keys, query);
+            return LeaseSelection.Of(_leases, query);
         }
     }
 

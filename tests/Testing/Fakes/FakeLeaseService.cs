@@ -16,6 +16,9 @@ public sealed class FakeLeaseService : ILeaseService
     /// <summary>When set, listing all leases throws it.</summary>
     public EtcdError? ListRefusal { get; set; }
 
+    /// <summary>False for a leader that cannot order leases by their time left.</summary>
+    public bool CanOrder { get; set; } = true;
+
     /// <summary>Listing all leases waits for it.</summary>
     public Func<Task> BeforeList { get; set; } = () => Task.CompletedTask;
 
@@ -47,8 +50,18 @@ public sealed class FakeLeaseService : ILeaseService
     public ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CallContext context) =>
         ValueTask.FromResult(new LeaseKeepAliveResponse { ID = request.ID, TTL = SecondsLeft.GetValueOrDefault(request.ID) });
 
-    public async ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context) =>
-        LeasePage.Of((await LeasesAsync(new LeaseLeasesRequest(), context)).Leases.Select(lease => lease.ID), query);
+    public async ValueTask<LeasePage> ListAsync(LeaseQuery query, CallContext context)
+    {
+        IEnumerable<long> all = (await LeasesAsync(new LeaseLeasesRequest(), context)).Leases.Select(lease => lease.ID);
+        long[] ids = [.. all.Where(id => !query.IsSearch || Matches(id, query))];
+        if (query.Sort == LeaseSort.Id || !CanOrder)
+        {
+            return LeasePage.Of(ids, query);
+        }
+
+        long[] rest = [.. ids.OrderBy(id => query.Sort == LeaseSort.Soonest ? SecondsLeft[id] : -SecondsLeft[id]).Skip(query.Skip)];
+        return new LeasePage([.. rest.Take(query.Limit)], rest.Length > query.Limit ? rest[query.Limit] : null, ids.Length) { Sort = query.Sort };
+    }
 
     public async ValueTask<LeaseLeasesResponse> LeasesAsync(LeaseLeasesRequest request, CallContext context)
     {
@@ -57,4 +70,8 @@ public sealed class FakeLeaseService : ILeaseService
             ? throw new EtcdException(ListRefusal)
             : new LeaseLeasesResponse { Leases = { SecondsLeft.Keys.Select(id => new LeaseStatus { ID = id }) } };
     }
+
+    private bool Matches(long id, LeaseQuery query) =>
+        (query.IdPrefix is { } digits && FormattableString.Invariant($"{id:x}").StartsWith(digits, StringComparison.Ordinal))
+        || (query.KeyPrefix is { } prefix && Store?.All().Any(kv => kv.Lease == id && kv.Key.Span.StartsWith(prefix.Span)) == true);
 }

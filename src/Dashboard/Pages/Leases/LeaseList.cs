@@ -1,3 +1,6 @@
+using Google.Protobuf;
+using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
@@ -10,54 +13,101 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
 {
     public const int PageSize = 50;
 
+    /// <summary>Selecting a page visits all leases. With many of them it is repeated less often than the rows are read.</summary>
+    private const int VisitsPerSecond = 10_000;
+
     /// <summary>Each lease of a page needs a request to the leader. Between two reads, the page counts down.</summary>
     private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(2);
 
     private DateTimeOffset _readAt;
+    private DateTimeOffset _selectedAt;
+    private LeasePage? _page;
 
-    /// <summary>The leases of the page, in the order of their IDs; null before the first response.</summary>
+    /// <summary>The leases of the page; null before the first response.</summary>
     public IReadOnlyList<LeaseRow>? Rows { get; private set; }
 
-    /// <summary>Number of all leases.</summary>
-    public int Total { get; private set; }
+    /// <summary>Number of all leases, or of those that the search has found.</summary>
+    public int Total => Math.Max(_page?.Total ?? 0, Rows?.Count(row => !row.HasEnded) ?? 0);
 
-    /// <summary>The next page starts after this lease; null on the last page.</summary>
-    public long? NextAfter { get; private set; }
+    /// <summary>The order of the rows, which may differ from the one that was asked for.</summary>
+    public LeaseSort Sort => _page?.Sort ?? LeaseSort.Id;
 
     /// <summary>The error of the last read; null when it succeeded.</summary>
     public EtcdError? Error { get; private set; }
 
-    /// <summary>The user cannot read all keys that are attached to leases, so at most one lease is shown.</summary>
+    /// <summary>The user may neither list all leases nor read the searched prefix, so only a lease with a given ID is shown.</summary>
     public bool ListIsRefused { get; private set; }
 
     public bool IsDue => WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
 
-    /// <summary>
-    /// Loads the leases after a given one. etcd refuses the whole list when the user cannot read all keys that are attached to leases. Then only the lease
-    /// <paramref name="only"/> is loaded.
-    /// </summary>
-    public async Task LoadAsync(long? after, CallContext call, long? only = null)
+    /// <summary>The page after this one; null if there is none, or if an order by time has reached its limit.</summary>
+    public LeasesAddress? NextOf(LeasesAddress address) => _page switch
+    {
+        null or { Next: null } => null,
+        { Sort: LeaseSort.Id } => address with { After = _page.Ids[^1], Skip = 0 },
+        _ when address.Skip + PageSize > LeaseQuery.MaxSkip => null,
+        _ => address with { After = null, Skip = address.Skip + PageSize },
+    };
+
+    /// <summary>Selects the leases of an address, and reads them.</summary>
+    public Task LoadAsync(LeasesAddress address, CallContext call)
+    {
+        _selectedAt = default;
+        return ReadAsync(address, selects: true, static () => false, call);
+    }
+
+    /// <summary>Reads the page again.</summary>
+    /// <param name="leaseCount">The number of all leases.</param>
+    /// <param name="isHeld">While it is true, rows get their new times, but neither come, go nor change their size.</param>
+    public async Task RefreshAsync(LeasesAddress address, long leaseCount, Func<bool> isHeld, CallContext call)
+    {
+        bool isOld = WallClock.HasPassed(TimeSpan.FromSeconds((double)leaseCount / VisitsPerSecond), _selectedAt, time.GetUtcNow());
+        await ReadAsync(address, selects: isOld && !isHeld(), isHeld, call);
+        if (!isOld && Rows is { Count: 0 } && _page is { Ids.Count: > 0 })
+        {
+            // All leases of the page have ended.
+            await LoadAsync(address, call);
+        }
+    }
+
+    private static LeaseQuery QueryOf(LeasesAddress address)
+    {
+        string digits = address.Find.Trim();
+        return new LeaseQuery(address.After, PageSize)
+        {
+            Sort = address.Sort,
+            Skip = address.Skip,
+            IdPrefix = LeasesAddress.ParseId(digits) is null ? null : digits.ToLowerInvariant(),
+            KeyPrefix = address.Find.Length == 0 ? null : ByteString.CopyFrom(KeyText.Parse(address.Find)),
+        };
+    }
+
+    private async Task ReadAsync(LeasesAddress address, bool selects, Func<bool> isHeld, CallContext call)
     {
         _readAt = time.GetUtcNow();
         try
         {
-            LeasePage page = await leases.ListAsync(new LeaseQuery(after, PageSize), call);
-            LeaseRow?[] rows = await Task.WhenAll(page.Ids.Select(id => ReadOrUnknownAsync(id, call)));
+            if (selects)
+            {
+                _page = await SelectAsync(QueryOf(address), call);
+                ListIsRefused = _page is null;
+                _selectedAt = time.GetUtcNow();
+            }
 
-            // Leases that ended between the two requests are missing.
-            Rows = [.. rows.OfType<LeaseRow>()];
-            Total = page.Total;
-            NextAfter = page.Next is null ? null : page.Ids[^1];
+            // A lease that a link or the search names by its whole ID is shown also if the list lacks it.
+            long? named = address.Find.Length == 0 ? address.Lease : address == address.FirstPage ? LeasesAddress.ParseId(address.Find) : null;
+            long[] ids = isHeld() && Rows is not null ? [.. Rows.Select(row => row.Id)] : [.. _page?.Ids ?? []];
+            ids = named is { } id && !ids.Contains(id) ? [id, .. ids] : ids;
+            LeaseRow?[] read = await Task.WhenAll(ids.Select(each => ReadOrUnknownAsync(each, call)));
+            Rows = isHeld() && Rows is not null ? [.. Rows.Select(row => row.HeldAt(ids, read))]
+                : ListIsRefused && named is null ? null
+                : [.. Order(read.OfType<LeaseRow>())];
             Error = null;
-            ListIsRefused = false;
-        }
-        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied)
-        {
-            await LoadOnlyAsync(only, call);
         }
         catch (EtcdException e)
         {
             Error = e.Error;
+            Rows = ListIsRefused ? null : Rows;
         }
         finally
         {
@@ -65,16 +115,24 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
         }
     }
 
-    private async Task LoadOnlyAsync(long? id, CallContext call)
+    /// <summary>Leases are renewed between the selection and the reads of their times.</summary>
+    private IEnumerable<LeaseRow> Order(IEnumerable<LeaseRow> rows) => Sort switch
     {
-        (ListIsRefused, Rows, Total, NextAfter, Error) = (true, null, 0, null, null);
+        LeaseSort.Soonest => rows.OrderBy(row => row.SecondsLeft),
+        LeaseSort.Latest => rows.OrderByDescending(row => row.SecondsLeft),
+        _ => rows,
+    };
+
+    /// <summary>Returns null if the user may not list leases. etcd refuses that unless the user may read the keys of all leases.</summary>
+    private async Task<LeasePage?> SelectAsync(LeaseQuery query, CallContext call)
+    {
         try
         {
-            Rows = id is { } leaseId ? [.. new[] { await ReadLeaseAsync(leaseId, call) }.OfType<LeaseRow>()] : null;
+            return await leases.ListAsync(query, call);
         }
-        catch (EtcdException e)
+        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied)
         {
-            Error = e.Error;
+            return query.IdPrefix is null ? null : await SelectAsync(query with { IdPrefix = null }, call);
         }
     }
 
@@ -88,6 +146,10 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
         catch (EtcdException e) when (e.Error.Code == StatusCode.Unavailable)
         {
             return new LeaseRow(id, 0, 0, [], time.GetUtcNow());
+        }
+        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied && !ListIsRefused)
+        {
+            return await ReadLeaseAsync(id, withKeys: false, call) is { } row ? row with { HasHiddenKeys = true } : null;
         }
     }
 
@@ -122,8 +184,17 @@ public sealed record LeaseRow(long Id, long SecondsLeft, long GrantedSeconds, IR
 {
     public const int MaxKeys = 500;
 
-    /// <summary>Number of all its keys; null if they are too many for the leader's memory.</summary>
+    /// <summary>Number of all its keys; null if they are hidden, or too many for the leader's memory.</summary>
     public int? KeyCount { get; init; } = Keys.Count;
+
+    /// <summary>The user may not read all its keys, so the row has none of them.</summary>
+    public bool HasHiddenKeys { get; init; }
+
+    /// <summary>The lease is gone, and its row only keeps the others in place.</summary>
+    public bool HasEnded { get; init; }
+
+    /// <summary>For a row that is held in place, the lease with its present keys; else null.</summary>
+    public LeaseRow? Present { get; init; }
 
     /// <summary>Whether the leader reported the lease. Without a leader, only its ID is known.</summary>
     public bool IsKnown => GrantedSeconds > 0;
@@ -134,6 +205,17 @@ public sealed record LeaseRow(long Id, long SecondsLeft, long GrantedSeconds, IR
         TimeSpan left = TimeSpan.FromSeconds(SecondsLeft) - (now - ReadAt);
         return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
+
+    /// <summary>Takes over the time of a new read, but keeps the keys, on which the height of the row depends.</summary>
+    /// <param name="read">For each of the IDs, the lease or null.</param>
+    internal LeaseRow HeldAt(long[] ids, LeaseRow?[] read) => Array.IndexOf(ids, Id) switch
+    {
+        < 0 => this,
+        var index when read[index] is { } lease => IsKnown && lease.IsKnown
+            ? this with { SecondsLeft = lease.SecondsLeft, ReadAt = lease.ReadAt, HasEnded = false, Present = lease }
+            : this,
+        _ => this with { HasEnded = true },
+    };
 
     /// <summary>The time left as a share of the time to live, 0 to 1.</summary>
     public double Share(DateTimeOffset now) => GrantedSeconds <= 0 ? 0 : Math.Clamp(Left(now).TotalSeconds / GrantedSeconds, 0, 1);

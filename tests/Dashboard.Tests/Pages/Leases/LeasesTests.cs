@@ -4,8 +4,10 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Leases;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Leases;
 
@@ -148,10 +150,89 @@ public sealed class LeasesTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("find=AB", "ab1 ab2")]
+    [InlineData("find=workers/", "c")]
+    [InlineData("find=0000000000000ab1", "ab1")]
+    [InlineData("find=none", "")]
+    [InlineData("order=soonest", "ab2 c ab1")]
+    [InlineData("order=latest&find=ab", "ab1 ab2")]
+    public void Leases_are_searched_and_ordered(string query, string expected)
+    {
+        (_context.Leases.SecondsLeft[0xab1], _context.Leases.SecondsLeft[0xab2], _context.Leases.SecondsLeft[0xc]) = (3000, 1000, 2000);
+        _context.Store.Put("workers/1", "v", 0xc);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?" + query);
+        Assert.Equal(expected, IdsOf(page));
+        Assert.Empty(page.FindAll(".notice"));
+    }
+
+    [Fact]
+    public void The_headings_and_the_search_field_change_the_list()
+    {
+        (_context.Leases.SecondsLeft[0xa], _context.Leases.SecondsLeft[0xb]) = (3000, 1000);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?order=soonest");
+        Assert.Equal(["ID", "Time left", "Keys", "Actions"], page.FindAll("[role=columnheader]").Select(heading => heading.TextContent));
+        Assert.Equal("ui/leases?order=latest", page.Find("[aria-sort=ascending] a").GetAttribute("href"));
+        page.Find("input[name=find]").Change(" a ");
+        page.Find("form[role=search]").Submit();
+        page.WaitForAssertion(() => Assert.Equal("a", IdsOf(page)));
+        Assert.EndsWith("?find=a&order=soonest", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_order_that_no_leader_has_reported_is_not_claimed()
+    {
+        _context.Leases.SecondsLeft[0xa] = 3000;
+        _context.Leases.CanOrder = false;
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?order=soonest");
+        Assert.Contains("in the order of their IDs", page.Find(".notice").TextContent, StringComparison.Ordinal);
+        Assert.Equal("ID", page.Find("[aria-sort]").TextContent);
+    }
+
+    [Fact]
+    public void Under_the_pointer_rows_keep_their_place_and_get_their_new_times()
+    {
+        (_context.Leases.SecondsLeft[0xa], _context.Leases.SecondsLeft[0xb], _context.Leases.SecondsLeft[0xc]) = (100, 200, 300);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?order=soonest");
+        page.Find(".card--rows").PointerEnter();
+        _context.Store.Put("late", "v", 0xb);
+        (_context.Leases.SecondsLeft[0xb], _context.Leases.SecondsLeft[0xd]) = (40_000, 50);
+        _context.Leases.SecondsLeft.Remove(0xa);
+        page.WaitForAssertion(() => Assert.Matches("^ended 11 h", string.Join(' ', page.FindAll(".countdown__left").Select(time => time.TextContent))));
+        Assert.Equal("a b c", IdsOf(page));
+        Assert.Empty(page.FindAll(".row__keys a"));
+        page.Find("button[aria-label='Revoke lease b']").Click();
+        page.WaitForAssertion(() => Assert.Equal("late", page.Find(".dialog__keys li").TextContent));
+
+        page.Find(".card--rows").PointerLeave();
+        page.WaitForAssertion(() => Assert.Equal("d c b", IdsOf(page)));
+    }
+
+    [Fact]
+    public async Task Many_leases_are_selected_less_often_than_their_rows_are_read()
+    {
+        int selections = 0;
+        _context.Leases.SecondsLeft[1] = 60;
+        _context.Leases.BeforeList = () => Task.FromResult(selections++);
+        LeaseList list = new(_context.Leases, new FixedTime(Views.Start));
+        LeasesAddress address = new(null, null, false);
+        await list.LoadAsync(address, CallContext.None);
+        _context.Leases.SecondsLeft[1] = 50;
+        await list.RefreshAsync(address, leaseCount: 100_000, () => false, CallContext.None);
+        Assert.Equal((1, 50), (selections, list.Rows![0].SecondsLeft));
+
+        _context.Leases.SecondsLeft.Remove(1);
+        _context.Leases.SecondsLeft[2] = 60;
+        await list.RefreshAsync(address, leaseCount: 100_000, () => false, CallContext.None);
+        Assert.Equal(2, list.Rows![0].Id);
+    }
+
+    [Theory]
     [InlineData(null, null, false, "ui/leases")]
     [InlineData(0x10L, -1L, true, "ui/leases?after=10&lease=ffffffffffffffff&new=1")]
     public void The_address_holds_the_state(long? after, long? lease, bool granting, string link) =>
         Assert.Equal(link, new LeasesAddress(after, lease, granting).Link);
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    private static string IdsOf(IRenderedComponent<LeasesPage> page) => string.Join(' ', page.FindAll(".row__name").Select(name => name.TextContent));
 }

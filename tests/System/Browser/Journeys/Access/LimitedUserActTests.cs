@@ -73,10 +73,10 @@ public sealed class LimitedUserActTests(ChromiumFixture chromium)
         await Expect(page.Locator(".row--lease .row__name")).ToHaveTextAsync(["beef"]);
         await page.ReachAsync("/ui/leases?lease=beef");
         await page.GetByRole(AriaRole.Button, new() { Name = "Renew lease beef" }).ClickAsync();
-        await Expect(page.Locator("main .notice").First).ToContainTextAsync("Lease beef is renewed.");
+        await Expect(page.Locator("main .result")).ToContainTextAsync("Lease beef is renewed.");
         await page.GetByRole(AriaRole.Button, new() { Name = "Revoke lease beef" }).ClickAsync();
         await page.Locator("dialog.dialog").GetByRole(AriaRole.Button, new() { Name = "Revoke" }).ClickAsync();
-        await Expect(page.Locator("main .notice").First).ToContainTextAsync("Lease beef is revoked.");
+        await Expect(page.Locator("main .result")).ToContainTextAsync("Lease beef is revoked.");
         await user.Window.GoAsync("/ui/leases?lease=" + user.ForeignLease.ToString("x", CultureInfo.InvariantCulture));
         await Expect(page.Locator("main [role=alert]")).ToContainTextAsync("Your roles do not allow this");
         await Expect(page.Locator(".row--lease")).ToHaveCountAsync(0);

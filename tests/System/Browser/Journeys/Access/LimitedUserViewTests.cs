@@ -15,6 +15,7 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
         "/ui/keys?prefix=/other/", "/ui/keys?prefix=/other/&rev=100", "/ui/keys?rev=100", "/ui/keys?contains=br",
         "/ui/watch?scope=all&from=1&run=1", "/ui/watch?scope=prefix&key=/other/&from=1&run=1",
         "/ui/diff?from=2", "/ui/diff?prefix=/other/&from=2", "/ui/copy?from=/other/&to=/app/b/", "/ui/copy?from=/app/&to=/other/",
+        "/ui/leases?find=/other/", "/ui/leases?find=/", "/ui/leases?order=soonest",
         "/ui/raft?at=20", "/ui/users?show=check&name=alice&kind=prefix&key=/other/", "/ui/users?show=roles",
     ];
 

@@ -50,7 +50,7 @@ public sealed class ResultJourneyTests(ChromiumFixture chromium)
         await lastRenew.ClickAsync();
         await Expect(page.GetByText("is renewed")).ToBeInViewportAsync();
         await Expect(lastRenew).ToBeInViewportAsync();
-        await tab.Window.AssertCleanInBothThemesAsync("a result at the top of the window");
+        await tab.Window.AssertCleanInBothThemesAsync("a result at the edge of the window");
         await tab.Button("Hide this message").ClickAsync();
         await Expect(page.GetByText("is renewed")).ToHaveCountAsync(0);
     }
