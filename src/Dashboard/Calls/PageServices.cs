@@ -59,6 +59,13 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
     public IKeyValueService GetKeysWithSecrets() =>
         new GuardedKeyValueService(services.GetRequiredService<IKeyValueService>(), this, new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
 
+    /// <summary>
+    /// Returns previews that are not searched for secrets, which takes most of their time. Only for code that shows none of them.
+    /// Masked prefixes stay masked.
+    /// </summary>
+    public IKeyBrowserService GetPreviewsWithSecrets() =>
+        new MaskedKeyBrowserService(services.GetRequiredService<IKeyBrowserService>(), new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
+
     /// <summary>The note of a version that the user has read and opened, with its secrets in clear; null for a masked key.</summary>
     public string? NoteOfOpenKey(ReadOnlySpan<byte> key, long revision) =>
         Masks.IsMasked(key) ? null : services.GetRequiredService<IChangeLogService>().OriginOf(revision)?.Note;
