@@ -55,7 +55,7 @@ async Task RunAsync()
     await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
     await TakeAsync(browser, cluster, "overview", "ui");
     await TakeAsync(browser, cluster, "wal", "ui/storage");
-    await TakeAsync(browser, cluster, "trace", await cluster.FindFollowerAsync() + "ui/raft", height: 1400, TracePutAsync);
+    await TakeAsync(browser, cluster, "trace", await cluster.FindFollowerAsync() + "ui/trace", height: 1400, TracePutAsync);
     await cluster.KillLeaderAsync();
     await TakeAsync(browser, cluster, "elections", "ui/cluster", height: 1400);
     await stop.CancelAsync();

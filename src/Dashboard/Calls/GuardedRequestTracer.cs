@@ -16,10 +16,10 @@ internal sealed class GuardedRequestTracer(IRequestTracer service, PageServices 
         }
     }
 
-    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context)
+    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context, Func<Task<bool>>? mayPut = null)
     {
         IRequestTracer tracer = Changing;
         Pages.Masks.Check(request);
-        return tracer.TracePutAsync(request, context);
+        return tracer.TracePutAsync(request, context, mayPut);
     }
 }

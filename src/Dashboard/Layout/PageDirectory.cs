@@ -40,7 +40,11 @@ internal static class PageDirectory
         new(Changes, "Watch", PageLinks.Watch, "watch", "live events stream changes") { Right = PageRight.ReadKeys, IsMinor = true },
         new(Leases, "Leases", PageLinks.Leases, "leases", "ttl expire grant") { Right = PageRight.ReadKeys },
         new(Leases, "Locks and campaigns", PageLinks.Locks, "leases", "mutex holder waiter elections queue") { Right = PageRight.ReadKeys, IsMinor = true },
-        new(Cluster, "Cluster", PageLinks.Cluster, "members", "topology nodes links drawing heartbeats followers"),
+        new(Cluster, "Cluster", PageLinks.Cluster, "members", "topology nodes links drawing heartbeats followers") { Tab = "Topology" },
+        new(Cluster, "Trace a request", PageLinks.Trace, "raft", "sequence diagram path put write linearizable serializable read")
+        {
+            Right = PageRight.Root,
+        },
         new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft candidates") { IsMinor = true },
         new(Cluster, "Members", PageLinks.Members, "members", "add remove replacement promote learner quorum move leader") { IsMinor = true },
         new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment lesson")
@@ -53,12 +57,11 @@ internal static class PageDirectory
         {
             Right = PageRight.Root,
         },
-        new(Storage, "Raft entries", PageLinks.RaftLog, "raft",
-            "raft log commit index applied term proposals replication trace a request linearizable serializable read")
+        new(Storage, "Raft entries", PageLinks.RaftLog, "raft", "raft log commit index applied term proposals replication")
         {
             Right = PageRight.Root,
         },
-        new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "monitoring charts rates latency memory cpu wal fsync snapshots"),
+        new(Monitoring, "Metrics", PageLinks.Metrics, "metrics", "monitoring charts rates"),
         new(Monitoring, "Busiest", PageLinks.Busiest, "busiest", "top hot keys noisy flood growth folder limits rate") { Right = PageRight.ReadKeys },
         new(Monitoring, "Slow requests", PageLinks.SlowRequests, "slow", "traces latency where time went sync quorum"),
         new(Monitoring, "Clients", PageLinks.Watchers, "clients", "watchers connections streams cancel slow") { Right = PageRight.Root },

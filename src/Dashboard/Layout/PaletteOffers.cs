@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Elections;
+using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Logic.Cluster;
 using WebEtcd.Logic.Formatting;
@@ -18,8 +19,24 @@ internal static class PaletteOffers
     public const string Members = "Members";
     public const string Actions = "Actions";
 
-    public static IEnumerable<PaletteItem> OfPages(IEnumerable<PageEntry> pages) =>
-        pages.Select(page => new PaletteItem(Pages, page.Name, "", page.Icon, page.Link) { SearchWords = page.SearchWords });
+    private static IEnumerable<MetricGroup> MetricGroups => MetricGroup.Tabs.Where(group => group != MetricGroup.Everything);
+
+    /// <param name="withParts">Adds the groups of the Metrics page, so that the name of a chart opens the group that has it.</param>
+    public static IEnumerable<PaletteItem> OfPages(IEnumerable<PageEntry> pages, bool withParts = false)
+    {
+        foreach (PageEntry page in pages)
+        {
+            yield return new PaletteItem(Pages, page.Name, "", page.Icon, page.Link) { SearchWords = page.SearchWords };
+            foreach (MetricGroup group in withParts && page.Link == PageLinks.Metrics ? MetricGroups : [])
+            {
+                string charts = string.Join(' ', Metric.All.Where(group.Shows).Select(metric => metric.Title));
+                yield return new PaletteItem(Pages, $"{page.Name}: {group.Title}", "", page.Icon, MetricsAddress.Of(group).Link)
+                {
+                    SearchWords = group == MetricGroup.Wal ? charts + " fsync" : charts,
+                };
+            }
+        }
+    }
 
     /// <summary>Returns an entry for each member. It opens the dashboard of the member, or the state of a member that is unreachable.</summary>
     public static IEnumerable<PaletteItem> OfMembers(ClusterView view) => view.Members.Select(member =>
@@ -56,6 +73,11 @@ internal static class PaletteOffers
         if (rights.WritesKeys && key.Length == 0)
         {
             yield return new(Actions, "Import keys", "from a file", "folder", PageLinks.Import) { SearchWords = "upload json yaml env properties zip" };
+        }
+
+        if (rights.ReadsKeys && key.Length == 0)
+        {
+            yield return new(Actions, "Export keys", "to a file", "download", PageLinks.Export) { SearchWords = "download json yaml env zip" };
         }
 
         if (rights.IsRoot)

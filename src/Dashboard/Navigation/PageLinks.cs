@@ -17,6 +17,7 @@ internal static class PageLinks
     public const string Root = "ui";
     public const string Cluster = "ui/cluster";
     public const string Elections = "ui/elections";
+    public const string Trace = "ui/trace";
     public const string Help = "ui/help";
 
     /// <summary>Swagger's page for /api/v1. It is no page of the dashboard, so the browser must load it.</summary>
@@ -30,6 +31,7 @@ internal static class PageLinks
 
     public const string Keys = "ui/keys";
     public const string Import = "ui/keys?import=1";
+    public const string Export = "ui/keys?export=1";
 
     /// <summary>The page Changes, with values. Its parameters are those of a watch.</summary>
     public const string Watch = "ui/watch";

@@ -12,6 +12,9 @@ public sealed record SequenceLane(string Name, string Note, int? Color);
 public sealed record SequenceRow(int Lane, string Kind, string Time, string Text, string Detail, IReadOnlyList<string> Stretches)
 {
     public string? TimeTitle { get; init; }
+
+    /// <summary>Much of the diagram's time passes before the next row, so this row is taller.</summary>
+    public bool IsBeforePause { get; init; }
 }
 
 /// <summary>A message in a sequence diagram. If only one of its ends was observed, both rows are the same.</summary>

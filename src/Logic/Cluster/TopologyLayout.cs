@@ -38,7 +38,7 @@ public sealed record TopologyLayout(
         DateTimeOffset time = now == default ? view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max() : now;
         MemberView? leader = view.FindLeader();
         string[] names = [.. view.Members.Select(MemberNames.Of)];
-        TopologyNode[] nodes = [.. view.Members.Select((member, i) => NodeOf(view, member, leader, time) with { X = places[i].X, Y = places[i].Y, ShortName = ShortNames.Of(names[i], names) })];
+        TopologyNode[] nodes = [.. view.Members.Select((member, i) => At(places[i], NodeOf(view, member, leader, time), names))];
         TopologyLink[] links = [.. TopologyLinks.Between(view, nodes, leader)];
         TopologyNode[] newcomers = [.. PlaceNewcomers(JoinProgress.Newcomers(view), names, width, height)];
         double fullHeight = newcomers.Length == 0 ? height : newcomers[^1].Y + CaptionHeight;
@@ -51,7 +51,7 @@ public sealed record TopologyLayout(
     {
         (double width, double height, (double X, double Y)[] places) = Place([.. members.Select(member => MemberPlaces.Of(view, member.MemberId))]);
         string[] names = [.. members.Select(member => member.Name)];
-        TopologyNode[] nodes = [.. members.Select((member, i) => member with { X = places[i].X, Y = places[i].Y, ShortName = ShortNames.Of(names[i], names) })];
+        TopologyNode[] nodes = [.. members.Select((member, i) => At(places[i], member, names))];
         TopologyLink[] links = [.. nodes.SelectMany((first, i) => nodes.Skip(i + 1).Select(second => new TopologyLink(first, second, "peer", "")))];
         string roles = string.Join(", ", nodes.Select(node => $"{node.Name} {node.Word}"));
         return new TopologyLayout(width, height, nodes, links, [], $"Animation of the election. At its end: {roles}.");
@@ -71,6 +71,9 @@ public sealed record TopologyLayout(
         double part = (SwitchSize + 6) / Math.Max(1, double.Hypot(end.X - x, end.Y - y));
         return (x + ((end.X - x) * part), y + ((end.Y - y) * part));
     }
+
+    private static TopologyNode At((double X, double Y) place, TopologyNode node, string[] names) =>
+        node with { X = place.X, Y = place.Y, ShortName = ShortNames.Of(node.Name, names), Label = ShortNames.LabelOf(node.Name, names) };
 
     private static (double Width, double Height, (double X, double Y)[] Places) Place(int[] seats)
     {
@@ -197,6 +200,9 @@ public sealed record TopologyNode(ulong MemberId, string Name, int Color, string
     /// <summary>The name, or the part of it that fits into the circle.</summary>
     public string ShortName { get; init; } = Name;
 
+    /// <summary>The name, or the part of it that fits below the circle.</summary>
+    public string Label { get; init; } = Name;
+
     /// <summary>Center of the circle.</summary>
     public double X { get; init; }
 
@@ -305,31 +311,6 @@ public sealed record TopologyMessage(string Id, string From, string To, string K
         ClusterEventKind.VoteRefused => "refuse",
         _ => null,
     };
-}
-
-/// <summary>Shortens names so that they fit into a circle. Names of members often have the same beginning, so that is left out first.</summary>
-internal static class ShortNames
-{
-    private const int MaxLength = 7;
-
-    public static string Of(string name, IReadOnlyList<string> all)
-    {
-        if (name.Length <= MaxLength)
-        {
-            return name;
-        }
-
-        int shared = 0;
-        while (shared < name.Length && all.All(other => other.Length > shared && other[shared] == name[shared]))
-        {
-            shared++;
-        }
-
-        // Cut only after a separator, so that numbers stay whole.
-        int start = name[..shared].LastIndexOfAny(['-', '_', '.', ' ']) + 1;
-        string rest = start < name.Length ? name[start..] : name;
-        return rest.Length <= MaxLength ? rest : rest[..(MaxLength - 1)] + "…";
-    }
 }
 
 /// <summary>What the drawing gives its script.</summary>

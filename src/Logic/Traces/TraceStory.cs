@@ -1,3 +1,6 @@
+using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using static WebEtcd.Shared.Observation.TraceEventKind;
 
@@ -15,6 +18,9 @@ internal sealed class TraceStory
         Timeline = TraceTimeline.Of(trace);
         Steps = TraceStep.Group(Timeline);
         Text = new TraceText(trace, Timeline, nameOf);
+        Waits = new TraceWaits(trace, Text, nameOf).Before(Timeline.First(moment => moment.Kind == Answered));
+        Leaders = [.. Timeline.Where(moment => LeaderOf(moment) != 0).DistinctBy(moment => moment.Event.Term).OrderBy(moment => moment.Event.Term)
+            .Select(moment => new TraceLeader(LeaderOf(moment), moment.Event.Term, Steps.First(step => step.Moments.Contains(moment))))];
     }
 
     public RequestTrace Trace { get; }
@@ -25,15 +31,31 @@ internal sealed class TraceStory
 
     public TraceText Text { get; }
 
+    /// <summary>What the response waited for, in order.</summary>
+    public List<TraceWait> Waits { get; }
+
+    /// <summary>The waits with the same name, the longest first.</summary>
+    public IEnumerable<(TraceWait First, TimeSpan Duration, bool IsEstimate)> Parts => Waits
+        .GroupBy(wait => wait.Name)
+        .Select(same => (same.First(), new TimeSpan(same.Sum(wait => wait.Duration.Ticks)), same.Any(wait => wait.End.Sending is not null)))
+        .OrderByDescending(part => part.Item2);
+
+    /// <summary>The leaders that the members knew, by term.</summary>
+    public List<TraceLeader> Leaders { get; }
+
+    /// <summary>The leaders whose term is newer than one that a member had during the trace.</summary>
+    public IEnumerable<TraceLeader> Elected =>
+        Leaders.Where(leader => Timeline.Exists(moment => moment.Event.Term > 0 && moment.Event.Term < leader.Term));
+
     public string Latency => TraceText.Of(Trace.AnsweredAt - Trace.CalledAt);
 
     /// <summary>The names of the quorum; null if none was observed.</summary>
     public string? Quorum => Timeline.Find(moment => moment.Quorum.Count > 0) is { } decision ? Text.NamesOf(decision.Quorum) : null;
 
-    /// <summary>What took longest, or how far a failed request came.</summary>
-    public string Summary => Trace.Error is null
-        ? DescribeLongestWait()
-        : $"The {TraceText.NameOf(Trace.Request)} failed after {Latency}. {DescribeProgress()}";
+    /// <summary>What took longest, or why a request failed and how far it came.</summary>
+    public string Summary => Trace.Error is { } error
+        ? $"The {TraceText.NameOf(Trace.Request)} failed after {Latency}: {ReasonOf(error)}. {MemberNames.Sentence(DescribeProgress())}"
+        : DescribeLongestWait();
 
     /// <summary>One sentence for each way in which members have not reported.</summary>
     public IEnumerable<string> Gaps => Trace.Members
@@ -44,55 +66,71 @@ internal sealed class TraceStory
             TraceCoverage.EarlierRelease => $"{Text.NamesOf(same)} did not report, because earlier releases cannot trace.",
             TraceCoverage.Silent => $"{Text.NamesOf(same)} did not report: {_nameOf(Trace.ServingId)} got no answer.",
             _ => $"{Text.NamesOf(same)} did not report to the end, so steps may be missing.",
-        });
-
-    /// <summary>The first leader that a member knew; 0 for none.</summary>
-    public ulong Leader =>
-        Timeline.Find(moment => moment.Event.Peer != 0 && !moment.Kind.IsSending() && !moment.Kind.IsArrival())?.Event.Peer ?? 0;
+        })
+        .Select(MemberNames.Sentence);
 
     public bool IsEstimate(TraceMoment moment) => moment.Member != Trace.ServingId;
 
-    /// <summary>Follows the causes back from the response. Work that the response did not wait for does not count.</summary>
-    private string DescribeLongestWait()
+    /// <summary>
+    /// The steps of other members that the response did not wait for. That is known only if the causes lead through the quorum.
+    /// After a failure or an election, all steps matter.
+    /// </summary>
+    public List<TraceStep> FindUnawaited()
     {
-        List<TraceMoment> path = [];
-        for (TraceMoment moment = Timeline.First(other => other.Kind == Answered); moment.Cause is { } cause; moment = cause)
+        if (Trace.Error is not null || Elected.Any() || !Waits.Exists(wait => wait.End.Quorum.Count > 0))
         {
-            path.Add(moment);
+            return [];
         }
 
-        IGrouping<string, TraceMoment> longest = path.GroupBy(WaitBefore).MaxBy(LengthOf)!;
-        string about = longest.Any(moment => moment.Sending is not null) ? "about " : "";
-        return $"{longest.Key} took longest: {about}{TraceText.Of(LengthOf(longest))} of {Latency}.";
+        HashSet<TraceMoment> awaited = [];
+        Add(Waits[^1].End);
+        return Steps.FindAll(step => step.Main.Member != Trace.ServingId && !step.Moments.Exists(awaited.Contains));
 
-        static TimeSpan LengthOf(IEnumerable<TraceMoment> waits) => new(waits.Sum(moment => (moment.At - moment.Cause!.At).Ticks));
-    }
-
-    private string WaitBefore(TraceMoment moment)
-    {
-        string name = _nameOf(moment.Member);
-        TraceMoment cause = moment.Cause!;
-        bool hasNewLeader = !cause.IsOfClient && moment.Event.Term > 0 && (cause.Event.Peer == 0 || moment.Event.Term > cause.Event.Term);
-        return moment.Kind switch
+        void Add(TraceMoment? moment)
         {
-            _ when moment.Sending is { Event.Resends: > 0 } => $"Sending the entry to {name} repeatedly",
-            _ when moment.Sending is not null => $"The messages between {Text.NamesOf([moment.Member, cause.Member])}",
-            _ when hasNewLeader => "Waiting for a leader",
-            _ when moment.Kind.IsArrival() => $"Waiting for {_nameOf(moment.Event.Peer)}, which did not report,",
-            Proposed => $"Checking and admitting the put on {name}",
-            ReadTaken when cause.IsOfClient => $"Starting the read on {name}",
-            Synced => $"The WAL sync of {name}",
-            EntrySent or CommitSent => $"Waiting on {name} to send to {_nameOf(moment.Event.Peer)}",
-            Committed when moment.Quorum.Count == 0 => "Waiting for a quorum",
-            Applied or ReadReleased => $"Applying entries on {name}",
-            Served when cause.Kind == ReadReleased || (Trace.Request != TracedRequest.Put && IsServingComplete) => $"Reading the key on {name}",
-            Served => "Steps that were not recorded",
-            Answered => $"Returning the response on {name}",
-            _ => $"Waiting for the raft thread of {name}",
-        };
+            if (moment is not null && awaited.Add(moment))
+            {
+                foreach (TraceMoment? earlier in moment.Votes.Append(moment.Cause))
+                {
+                    Add(earlier);
+                }
+            }
+        }
     }
 
-    private bool IsServingComplete => Trace.Members.Any(member => member.Id == Trace.ServingId && member.Coverage == TraceCoverage.Full);
+    /// <summary>The leader of the moment's term, as far as the moment shows it; else 0.</summary>
+    private static ulong LeaderOf(TraceMoment moment) => moment.Kind switch
+    {
+        _ when moment.Event.Term == 0 => 0,
+        EntrySent or CommitSent or HeartbeatSent or ReadIndexSent => moment.Member,
+        EntryReceived or CommitReceived or HeartbeatReceived or ReadIndexReceived => moment.Event.Peer,
+        _ when moment.Kind.IsSending() || moment.Kind.IsArrival() => 0,
+        _ => moment.Event.Peer,
+    };
+
+    /// <summary>The messages of etcd for a full database and for a learner say little to a reader.</summary>
+    private static string ReasonOf(EtcdError error)
+    {
+        if (error == EtcdErrors.NoSpace)
+        {
+            return "the database is full";
+        }
+
+        if (error == EtcdErrors.NotSupportedForLearner)
+        {
+            return "a learner serves only serializable reads";
+        }
+
+        string cause = ErrorText.CauseOf(error).TrimEnd('.');
+        return error.Detail is null && cause.Length > 0 ? char.ToLowerInvariant(cause[0]) + cause[1..] : cause;
+    }
+
+    private string DescribeLongestWait()
+    {
+        (TraceWait wait, TimeSpan duration, bool isEstimate) = Parts.First();
+        string time = $"{(isEstimate ? "about " : "")}{TraceText.Of(duration)} of {Latency}";
+        return wait.Kind == TraceWaitKind.NotRecorded ? $"The longest part was not recorded: {time}." : $"{wait.Name} took longest: {time}.";
+    }
 
     private string DescribeProgress()
     {
@@ -116,3 +154,7 @@ internal sealed class TraceStory
         };
     }
 }
+
+/// <summary>The leader of a term in a trace.</summary>
+/// <param name="FirstStep">The first step that shows this leader.</param>
+internal sealed record TraceLeader(ulong Member, ulong Term, TraceStep FirstStep);

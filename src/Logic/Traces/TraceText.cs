@@ -24,6 +24,7 @@ internal sealed class TraceText(RequestTrace trace, List<TraceMoment> timeline, 
     public string SentenceOf(TraceStep step)
     {
         string subject = step.Main.Kind == Notified ? "A watcher of the key" : step.Main.IsOfClient ? "The client" : nameOf(step.Main.Member);
+        subject = MemberNames.Sentence(subject);
         string[] clauses = [.. step.Moments.GroupBy(moment => moment.Kind)
             .Select(same => ClauseOf(step, same.First(), NamesOf(same.Select(moment => moment.Event.Peer))))
             .OfType<string>()];

@@ -29,6 +29,9 @@ internal sealed class TraceMoment(ulong member, TraceEvent item)
 
     /// <summary>For a leader's commit or confirmation, the first voters that were a majority; else empty.</summary>
     public IReadOnlyList<ulong> Quorum { get; set; } = [];
+
+    /// <summary>The syncs and answers that made up <see cref="Quorum"/>.</summary>
+    public IReadOnlyList<TraceMoment> Votes { get; set; } = [];
 }
 
 /// <summary>Puts the events of all members into one causal order, and finds what each one waited for.</summary>
@@ -129,6 +132,7 @@ internal static class TraceTimeline
             return null;
         }
 
+        decision.Votes = quorum;
         decision.Quorum = [.. quorum.Select(VoterOf)];
         return quorum[^1];
 

@@ -14,5 +14,6 @@ public interface IRequestTracer
     IAsyncEnumerable<RequestTrace> TraceRangeAsync(RangeRequest request, CallContext context);
 
     /// <summary>Traces a put, and its event for a watcher on this member.</summary>
-    IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context);
+    /// <param name="mayPut">Called right before the put, because the members can take seconds to start. False ends the trace without a result.</param>
+    IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context, Func<Task<bool>>? mayPut = null);
 }

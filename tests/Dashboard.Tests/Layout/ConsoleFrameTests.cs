@@ -41,7 +41,7 @@ public sealed class ConsoleFrameTests
         using ServiceProvider services = ServicesOf(new OpenedBackup("backup.db", 1));
         IEnumerable<PaletteItem> actions = PaletteOffers.OfActions("", PageRights.All)
             .Where(action => action.Link is not null && PaletteOffers.StaysOn(PageDirectory.Of(services), action));
-        Assert.Equal(["New key", "Grant a lease", "Import keys"], actions.Select(action => action.Title));
+        Assert.Equal(["New key", "Grant a lease", "Import keys", "Export keys"], actions.Select(action => action.Title));
     }
 
     [Fact]

@@ -35,6 +35,8 @@ public sealed class NavigationTests : IAsyncDisposable
     [InlineData("ui/changes", "Changes and Watch", "")]
     [InlineData("ui/watch?scope=all&run=1", "Changes and Watch", "")]
     [InlineData("ui/leases?show=locks", "Leases", "")]
+    [InlineData("ui/elections", "Cluster", "[Topology] Trace a request")]
+    [InlineData("ui/trace", "Cluster", "Topology [Trace a request]")]
     [InlineData("ui/storage#backup", "Storage", "[Storage] Raft entries")]
     [InlineData("UI/Raft/", "Storage", "Storage [Raft entries]")]
     [InlineData("ui/metrics?span=60&member=n1", "Monitoring", "[Metrics] Busiest Slow requests Clients Logs")]

@@ -28,9 +28,12 @@ public sealed class PaletteTests : IAsyncDisposable
     [Theory]
     [InlineData("compaction", "Storage")]
     [InlineData("mvcc", "Changes")]
-    [InlineData("linearizable", "Raft entries")]
-    [InlineData("serializable", "Raft entries")]
-    [InlineData("trace", "Raft entries")]
+    [InlineData("linearizable", "Trace a request")]
+    [InlineData("serializable", "Trace a request")]
+    [InlineData("trace a request", "Trace a request")]
+    [InlineData("cpu", "Metrics: Database and process")]
+    [InlineData("memory", "Metrics: Database and process")]
+    [InlineData("latency", "Metrics: Request latency")]
     [InlineData("replication", "Raft entries")]
     [InlineData("candidate", "Elections")]
     [InlineData("heartbeat", "Cluster")]
@@ -44,6 +47,7 @@ public sealed class PaletteTests : IAsyncDisposable
     {
         Assert.Equal(["Elections"], Titles(Open("vote"), "Pages"));
         Assert.Equal(["infra1"], Titles(Open("infra1"), "Members"));
+        Assert.Equal(["Export keys"], Titles(Open("export"), "Actions"));
         Assert.Equal(["Theme: dark"], Titles(Open("theme dark"), "Actions"));
         Assert.Equal(["New key /a", "Watch /a"], Titles(Open("/a"), "Actions"));
     }
@@ -55,7 +59,7 @@ public sealed class PaletteTests : IAsyncDisposable
     [InlineData("snapshot")]
     [InlineData("wal snapshots")]
     public void The_words_of_etcd_for_its_disk_find_the_picture_and_the_charts(string words) =>
-        Assert.Equal(["Storage", "Metrics"], Titles(Open(words), "Pages"));
+        Assert.Equal(["Storage", "Metrics: WAL and snapshots"], Titles(Open(words), "Pages"));
 
     [Fact]
     public void Keys_are_found_by_the_server_a_few_of_them()

@@ -176,13 +176,6 @@ public sealed class TopologyLayoutTests
         Assert.Empty(TopologyLayout.Of(view, Views.Start.AddSeconds(20)).News);
     }
 
-    [Theory]
-    [InlineData("n1", "n1")]
-    [InlineData("etcd-cluster-10", "10")]
-    [InlineData("a-very-long-name", "a-very…")]
-    public void Names_are_shortened_to_what_differs(string name, string expected) =>
-        Assert.Equal(expected, ShortNames.Of(name, name.StartsWith("etcd", StringComparison.Ordinal) ? [name, "etcd-cluster-11", "etcd-cluster-2"] : [name, "x"]));
-
     private static ClusterView Lose(ClusterView view, ulong id) => view.With(id, member => member with { Reachable = false });
 
     private static MemberView Deaf(MemberView member, ulong other) =>

@@ -2,13 +2,12 @@ using WebEtcd.Logic.Traces;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using static WebEtcd.Shared.Observation.TraceEventKind;
+using static WebEtcd.Testing.Fakes.TraceScenes;
 
 namespace WebEtcd.Logic.Tests.Traces;
 
 public sealed class TraceStoryTests
 {
-    private const ulong Leader = 2;
-
     [Theory]
     [InlineData(0)]
     [InlineData(900)]
@@ -82,7 +81,7 @@ public sealed class TraceStoryTests
         Assert.DoesNotContain(story.Timeline, moment => moment.Member == Leader);
         Assert.Null(story.Quorum);
         Assert.Equal([Called, Proposed, PutSent], story.Timeline.Take(3).Select(moment => moment.Kind));
-        Assert.Equal("Waiting for n2, which did not report, took longest: 45 ms of 48 ms.", story.Summary);
+        Assert.Equal("The longest part was not recorded: 45 ms of 48 ms.", story.Summary);
         Assert.Equal("n2 did not report, because earlier releases cannot trace.", Assert.Single(story.Gaps));
     }
 
@@ -105,38 +104,60 @@ public sealed class TraceStoryTests
     {
         MemberTrace[] members = [.. Put().Members.Select(member => member with { Events = [.. member.Events.Where(item => item.At <= Ms(untilMs))] })];
         TraceStory story = StoryOf(Put() with { Members = members, Error = EtcdErrors.Timeout, NotifiedAt = null });
-        Assert.Equal($"The put failed after 48 ms. {progress}", story.Summary);
+        Assert.Equal($"The put failed after 48 ms: request timed out. {progress}", story.Summary);
+        Assert.Empty(story.FindUnawaited());
     }
 
-    /// <summary>n1 serves, and is 10 ms from the leader. n3 is 1 ms from it.</summary>
-    private static RequestTrace Put(int leaderSyncMs = 15, int thirdSyncMs = 500)
+    [Fact]
+    public void The_headline_of_a_failure_has_its_reason()
     {
-        MemberTrace[] members =
-        [
-            Member(
-                1, At(1, Proposed), At(1, PutSent), At(21, EntryReceived), At(21, Appended), At(26, Synced), At(26, AckSent),
-                At(46, CommitReceived), At(46, CommitLearned), At(46, Applied)),
-            Member(
-                2, At(11, PutReceived, 1), At(11, Appended), At(11, EntrySent, 1), At(11, EntrySent, 3), At(leaderSyncMs, Synced),
-                At(36, AckReceived, 1), At(36, Committed), At(36, CommitSent, 1), At(thirdSyncMs + 1, AckReceived, 3)),
-            Member(3, At(12, EntryReceived), At(12, Appended), At(thirdSyncMs, Synced), At(thirdSyncMs, AckSent)),
-        ];
-        return new RequestTrace(TracedRequest.Put, 1, members) { NotifiedAt = Ms(47), AnsweredAt = Ms(48), Revision = 5 };
+        Assert.Contains(": the database is full.", StoryOf(Put() with { Error = EtcdErrors.NoSpace }).Summary, StringComparison.Ordinal);
+        Assert.Contains(": a learner serves", StoryOf(Put() with { Error = EtcdErrors.NotSupportedForLearner }).Summary, StringComparison.Ordinal);
     }
 
-    private static MemberTrace Member(ulong id, params TraceEvent[] events) =>
-        new(id, IsVoter: true, TraceCoverage.Full, [.. events.OrderBy(item => item.At)])
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(21)]
+    public void The_time_after_the_end_of_a_recording_blames_nobody(int untilMs)
+    {
+        RequestTrace slow = Put() with { NotifiedAt = Ms(816), AnsweredAt = Ms(817) };
+        TraceStory story = StoryOf(Change(slow, 1, member => member with
         {
-            StartedAfter = Ms(id == 1 ? 0 : -1000),
-            StartedBefore = Ms(id == 1 ? 0 : 100),
-        };
+            Coverage = TraceCoverage.Partial,
+            Events = [.. member.Events.Where(item => item.At <= Ms(untilMs))],
+        }));
+        Assert.StartsWith("The longest part was not recorded: ", story.Summary, StringComparison.Ordinal);
+        Assert.Empty(story.FindUnawaited());
+    }
 
-    private static TraceEvent At(int ms, TraceEventKind kind, ulong peer = Leader) => new(kind, Ms(ms), peer, Term: 2, Index: 7, Number: 5);
+    [Fact]
+    public void A_complete_trace_names_the_raft_thread()
+    {
+        MemberTrace only = Member(1, At(1, Proposed, 1), At(800, Appended, 1), At(801, Synced, 1), At(801, Committed, 1), At(802, Applied, 1));
+        TraceStory story = StoryOf(new RequestTrace(TracedRequest.Put, 1, [only]) { AnsweredAt = Ms(803) });
+        Assert.Equal("Waiting for the raft thread of n1 took longest: 799 ms of 803 ms.", story.Summary);
+    }
 
-    private static TimeSpan Ms(int ms) => TimeSpan.FromMilliseconds(ms);
+    [Fact]
+    public void The_waits_add_up_to_the_latency() => Assert.Equal(48, StoryOf(Put()).Waits.Sum(wait => wait.Duration.TotalMilliseconds), 3);
 
-    private static RequestTrace Change(RequestTrace trace, ulong id, Func<MemberTrace, MemberTrace> change) =>
-        trace with { Members = [.. trace.Members.Select(member => member.Id == id ? change(member) : member)] };
+    [Theory]
+    [InlineData(15, 500, "n3 appends, n3 has, n2 receives")]
+    [InlineData(500, 20, "n2 has")]
+    public void Only_steps_outside_the_quorum_were_not_awaited(int leaderSyncMs, int thirdSyncMs, string expected)
+    {
+        TraceStory story = StoryOf(Put(leaderSyncMs, thirdSyncMs));
+        Assert.Equal(expected, string.Join(", ", story.FindUnawaited().Select(step => string.Join(' ', story.Text.SentenceOf(step).Split(' ')[..2]))));
+    }
+
+    [Fact]
+    public void An_election_in_between_is_found()
+    {
+        Assert.Empty(StoryOf(Put()).Elected);
+        TraceLeader elected = Assert.Single(StoryOf(PutAcrossElection()).Elected);
+        Assert.Equal((3UL, 3UL, EntrySent), (elected.Member, elected.Term, elected.FirstStep.Main.Kind));
+    }
 
     private static TraceStory StoryOf(RequestTrace trace) => new(trace, id => $"n{id}");
 }

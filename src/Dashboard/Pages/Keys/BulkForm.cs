@@ -55,8 +55,10 @@ public sealed record BulkForm(BulkAction Action, KeyScope? Scope)
                 : (form, FolderOf(restore.IsAnyPrefix ? prefix : KeyFolder.Of(prefix)));
         }
 
-        var keys = KeysAddress.Parse(address);
-        return (address.EndsWith(PageLinks.Import, StringComparison.Ordinal) ? Addressed(BulkAction.Import) : null, keys);
+        BulkForm? fileForm = address.EndsWith(PageLinks.Import, StringComparison.Ordinal) ? Addressed(BulkAction.Import)
+            : address.EndsWith(PageLinks.Export, StringComparison.Ordinal) ? Addressed(BulkAction.Export)
+            : null;
+        return (fileForm, KeysAddress.Parse(address));
     }
 
     /// <summary>The address of an action; null if no address can describe it, such as for selected rows.</summary>

@@ -102,7 +102,11 @@ public sealed record MetricBoard(DateTimeOffset End, MetricSpan Span, IReadOnlyL
                 {
                     Peaks = peaks is null ? null : MetricSampler.Together(peaks, metric, address.Span),
                 }]
-                : members.Select((member, i) => new MetricSeries(MemberNames.Of(member), MemberColors.Of(view, member.MemberId), points[i]) { Peaks = peaks?[i] });
+                : members.Select((member, i) => new MetricSeries(MemberNames.Of(member), MemberColors.Of(view, member.MemberId), points[i])
+                {
+                    Label = MemberNames.LabelOf(view, member.MemberId),
+                    Peaks = peaks?[i],
+                });
         }
     }
 }

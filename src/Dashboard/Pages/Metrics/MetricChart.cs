@@ -79,6 +79,9 @@ public sealed record MetricChart(Metric Metric, IReadOnlyList<MetricSeries> Seri
 /// <param name="Values">One for each point, oldest first; NaN when unknown.</param>
 public sealed record MetricSeries(string Name, int? Color, IReadOnlyList<double> Values)
 {
+    /// <summary>The name, shortened for the legend.</summary>
+    public string Label { get; init; } = Name;
+
     /// <summary>The maximum around each point, when points are averages of a long time; else null.</summary>
     public IReadOnlyList<double>? Peaks { get; init; }
 

@@ -72,7 +72,7 @@ internal sealed class LeadershipIncidents
 
     /// <summary>The members that the serving node does not reach may have a leader.</summary>
     private string DescribeNoLeader() =>
-        ClusterSummary.Of(_view).TolerableFailures < 0 ? $"{NameOf(_view.ServingMemberId)} knows no leader" : "There is no leader";
+        ClusterSummary.Of(_view).TolerableFailures < 0 ? MemberNames.Sentence($"{NameOf(_view.ServingMemberId)} knows no leader") : "There is no leader";
 
     private Incident ElectedOf(Election election, LeaderTerm after)
     {
@@ -112,7 +112,7 @@ internal sealed class LeadershipIncidents
         IncidentWeight weight = before is null || election.Cause == ElectionCause.LeaderRemoved ? IncidentWeight.Plain
             : loss is { Until: null } ? IncidentWeight.Bad
             : IncidentWeight.Warn;
-        return new Incident(after.From, weight, text) { Note = string.Join(" · ", notes.Where(note => note.Length > 0)) };
+        return new Incident(after.From, weight, MemberNames.Sentence(text)) { Note = string.Join(" · ", notes.Where(note => note.Length > 0)) };
     }
 
     /// <summary>Describes an outage together with those that have the same cause, and takes them from the list.</summary>
@@ -127,7 +127,7 @@ internal sealed class LeadershipIncidents
         string others = NamesOf(together.SelectMany(other => other.Others));
         string state = outage.Kind switch { OutageKind.Stopped => "stopped", OutageKind.CutOff => "cut off", _ => "unreachable" };
         string? length = outage.Until - outage.From is { } span ? Units.Span(span) : null;
-        return (outage, length) switch
+        return MemberNames.Sentence((outage, length) switch
         {
             ({ HasStarted: true }, null) => $"{names} started",
             ({ HasStarted: true }, _) => $"{names} {(together.Length == 1 ? "was" : "were")} down for {length}",
@@ -137,7 +137,7 @@ internal sealed class LeadershipIncidents
             ({ Kind: OutageKind.BrokenLink }, _) => $"{names} and {others} could not reach each other for {length}",
             (_, null) => $"{names} {(together.Length == 1 ? "is" : "are")} {state}",
             _ => $"{names} {(together.Length == 1 ? "was" : "were")} {state} for {length}",
-        };
+        });
     }
 
     private static bool HaveOneCause(Outage outage, Outage other)
@@ -161,5 +161,5 @@ internal sealed class LeadershipIncidents
 
     private string NamesOf(IEnumerable<ulong> members) => MemberNames.Join(members.Distinct().Select(NameOf).Order(StringComparer.Ordinal));
 
-    private string NameOf(ulong member) => MemberNames.Of(_view, member);
+    private string NameOf(ulong member) => MemberNames.InSentence(_view, member);
 }

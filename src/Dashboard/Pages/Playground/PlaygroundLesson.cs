@@ -10,7 +10,7 @@ namespace WebEtcd.Dashboard.Pages.Playground;
 /// <param name="Plan">Returns the experiments for a cluster that <see cref="RefusalFor"/> accepts. One that stops the serving node comes last.</param>
 public sealed record PlaygroundLesson(string Name, string Title, string Text, int MinVoters, Func<IReadOnlyList<PlaygroundRow>, IReadOnlyList<Experiment>> Plan)
 {
-    /// <summary>The lesson that shows the WAL view below its text.</summary>
+    /// <summary>The lesson that shows the WAL view.</summary>
     public const string Snapshot = "snapshot";
 
     public static IReadOnlyList<PlaygroundLesson> All { get; } =
@@ -80,7 +80,7 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
             3,
             rows => [new(ExperimentKind.Slow, FollowerOf(rows), Amount: 500)])
         {
-            Trace = new(TracedRequest.Put, "/playground/traced", "hello"),
+            Trace = new(TracedRequest.Put, "/playground/traced", "hello") { ShowsAllSteps = true },
         },
         new(
             "stale",
@@ -97,6 +97,9 @@ public sealed record PlaygroundLesson(string Name, string Title, string Text, in
 
     /// <summary>The request that the lesson offers to trace; null for none.</summary>
     public TraceDraft? Trace { get; init; }
+
+    /// <summary>Whether the lesson has a trace or the WAL view, which stands beside the topology until it is closed.</summary>
+    public bool HasView => Trace is not null || Name == Snapshot;
 
     /// <summary>The experiments that end all disturbances. A damaged member is replaced by hand only if no other disturbance holds the leader back.</summary>
     public static IReadOnlyList<Experiment> Repair(PlaygroundView view) => RepairDisturbances(view) is { Count: > 0 } repairs

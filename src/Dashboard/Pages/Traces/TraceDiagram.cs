@@ -15,13 +15,18 @@ internal sealed class TraceDiagram
 {
     private const int ClientLane = 0;
 
+    /// <summary>A row is taller if more than this share of the diagram's time follows it.</summary>
+    private const double PauseShare = 0.25;
+
     private readonly TraceStory _story;
     private readonly List<MemberTrace> _members;
+    private readonly Dictionary<TraceStep, int> _numbers = [];
 
-    public TraceDiagram(TraceStory story, ClusterView view)
+    /// <param name="folded">Steps that get no row. Their messages get no arrow.</param>
+    public TraceDiagram(TraceStory story, ClusterView view, IReadOnlyCollection<TraceStep> folded)
     {
         _story = story;
-        ulong leader = story.Leader;
+        ulong leader = story.Leaders.LastOrDefault()?.Member ?? 0;
         _members = [.. story.Trace.Members.OrderBy(member =>
             (member.Id != story.Trace.ServingId, member.Id != leader, MemberPlaces.Of(view, member.Id)))];
         Lanes =
@@ -30,8 +35,23 @@ internal sealed class TraceDiagram
             .. _members.Select(member =>
                 new SequenceLane(MemberNames.Of(view, member.Id), NoteOf(member, leader), MemberColors.Of(view, member.Id))),
         ];
-        Rows = [.. story.Steps.Select(RowOf)];
-        Arrows = [.. story.Timeline.Select(ArrowOf).OfType<LaneArrow>()];
+        TraceStep[] shown = [.. story.Steps.Except(folded)];
+        List<SequenceRow> rows = [];
+        foreach ((int index, TraceStep step) in shown.Index())
+        {
+            foreach (TraceLeader elected in story.Elected.Where(elected => elected.FirstStep == step))
+            {
+                string text = $"An election has made {story.Text.NamesOf([elected.Member])} the leader of term {Units.Count(elected.Term)}.";
+                rows.Add(new SequenceRow(LaneOf(elected.Member), "leads", "", text, "A trace does not record the votes.", rows[^1].Stretches));
+            }
+
+            TimeSpan pause = index + 1 < shown.Length ? shown[index + 1].Main.At - step.Main.At : TimeSpan.Zero;
+            _numbers[step] = rows.Count + 1;
+            rows.Add(RowOf(step) with { IsBeforePause = pause > shown[^1].Main.At * PauseShare });
+        }
+
+        Rows = rows;
+        Arrows = [.. story.Timeline.Where(moment => IsShown(moment) && (moment.Sending is null || IsShown(moment.Sending))).Select(ArrowOf).OfType<LaneArrow>()];
     }
 
     public IReadOnlyList<SequenceLane> Lanes { get; }
@@ -42,15 +62,6 @@ internal sealed class TraceDiagram
 
     private static bool HasNoReport(MemberTrace member) => member.Coverage is TraceCoverage.Silent or TraceCoverage.EarlierRelease;
 
-    private static string NoteOf(MemberTrace member, ulong leader) => member switch
-    {
-        _ when HasNoReport(member) => "no report",
-        { Coverage: TraceCoverage.Partial or TraceCoverage.Overdue } => "partial",
-        { IsVoter: false } => "learner",
-        _ when leader == 0 => "",
-        _ => member.Id == leader ? "leader" : "follower",
-    };
-
     private static string ColorOf(TraceEventKind sending) => sending switch
     {
         AckSent or HeartbeatAckSent => "grant",
@@ -58,13 +69,23 @@ internal sealed class TraceDiagram
         _ => "ask",
     };
 
+    private string NoteOf(MemberTrace member, ulong leader) => member switch
+    {
+        _ when HasNoReport(member) => "no report",
+        { Coverage: TraceCoverage.Partial or TraceCoverage.Overdue } => "partial",
+        { IsVoter: false } => "learner",
+        _ when leader == 0 => "",
+        _ when member.Id == leader => _story.Elected.Any() ? "new leader" : "leader",
+        _ => _story.Leaders.Exists(earlier => earlier.Member == member.Id) ? "old leader" : "follower",
+    };
+
     private SequenceRow RowOf(TraceStep step)
     {
         TraceMoment main = step.Main;
         bool isEstimate = _story.IsEstimate(main);
-        string time = main.At <= TimeSpan.Zero ? "0 ms" : Units.Offset(main.At) is not "0" and var offset ? offset : "+0.0 ms";
+        string time = main.At <= TimeSpan.Zero ? "0 ms" : Units.Offset(main.At) is not "0" and var offset ? offset.TrimStart('+') : "0.0 ms";
         string[] stretches = [ClientStretchBelow(main), .. _members.Select(member => StretchBelow(main, member))];
-        string shownTime = isEstimate ? $"≈ {time.TrimStart('+')}" : time;
+        string shownTime = isEstimate ? $"≈ {time}" : time;
         return new SequenceRow(LaneOf(main), KindOf(step), shownTime, _story.Text.SentenceOf(step), _story.Text.DetailOf(step), stretches)
         {
             TimeTitle = isEstimate ? "estimated" : "measured",
@@ -85,19 +106,19 @@ internal sealed class TraceDiagram
     };
 
     private string ClientStretchBelow(TraceMoment moment) =>
-        NumberOf(moment) < NumberOf(_story.Timeline.First(other => other.Kind == Answered)) ? "stretch--waits" : "";
+        PlaceOf(moment) < PlaceOf(_story.Timeline.First(other => other.Kind == Answered)) ? "stretch--waits" : "";
 
     private string StretchBelow(TraceMoment moment, MemberTrace member)
     {
-        int row = NumberOf(moment);
+        int place = PlaceOf(moment);
         List<TraceMoment> own = _story.Timeline.FindAll(other => other.Member == member.Id);
-        if (member.Coverage != TraceCoverage.Full && own.TrueForAll(other => NumberOf(other) <= row))
+        if (member.Coverage != TraceCoverage.Full && own.TrueForAll(other => PlaceOf(other) <= place))
         {
             return "stretch--unreported";
         }
 
-        TraceMoment? disk = own.FindLast(other => other.Kind is Appended or Synced or Replaced && NumberOf(other) <= row);
-        return disk?.Kind == Appended ? "stretch--syncs" : "stretch--member";
+        TraceMoment? disk = own.FindLast(other => other.Kind is Appended or Synced or Replaced && PlaceOf(other) <= place);
+        return disk is { Kind: Appended } && IsShown(disk) ? "stretch--syncs" : "stretch--member";
     }
 
     private LaneArrow? ArrowOf(TraceMoment moment)
@@ -131,7 +152,12 @@ internal sealed class TraceDiagram
     private LaneArrow Between(TraceMoment from, TraceMoment to, string kind) =>
         new(NumberOf(from), NumberOf(to), LaneOf(from), LaneOf(to), kind);
 
-    private int NumberOf(TraceMoment moment) => _story.Steps.FindIndex(step => step.Moments.Contains(moment)) + 1;
+    /// <summary>The place among all steps, also the folded ones.</summary>
+    private int PlaceOf(TraceMoment moment) => _story.Steps.FindIndex(step => step.Moments.Contains(moment));
+
+    private bool IsShown(TraceMoment moment) => _numbers.ContainsKey(_story.Steps[PlaceOf(moment)]);
+
+    private int NumberOf(TraceMoment moment) => _numbers[_story.Steps[PlaceOf(moment)]];
 
     private int LaneOf(TraceMoment moment) => moment.IsOfClient ? ClientLane : LaneOf(moment.Member);
 

@@ -55,8 +55,8 @@ internal sealed class AuditedRequestTracer(IRequestTracer inner, AuditTrail trai
     public IAsyncEnumerable<RequestTrace> TraceRangeAsync(RangeRequest request, CallContext context) =>
         trail.ReadStreamAsync("TraceRequest", request, context, inner.TraceRangeAsync);
 
-    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context) =>
-        trail.ReadStreamAsync("TraceRequest", request, context, inner.TracePutAsync);
+    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context, Func<Task<bool>>? mayPut = null) =>
+        trail.ReadStreamAsync("TraceRequest", request, context, (put, call) => inner.TracePutAsync(put, call, mayPut));
 }
 
 internal sealed class AuditedClientInspector(IClientInspector inner, AuditTrail trail) : IClientInspector

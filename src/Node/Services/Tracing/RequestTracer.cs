@@ -33,8 +33,8 @@ internal sealed class RequestTracer(
     public IAsyncEnumerable<RequestTrace> TraceRangeAsync(RangeRequest request, CallContext context) =>
         TraceAsync(request.Serializable ? TracedRequest.SerializableRead : TracedRequest.LinearizableRead, request, context);
 
-    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context) =>
-        TraceAsync(TracedRequest.Put, request, context);
+    public IAsyncEnumerable<RequestTrace> TracePutAsync(PutRequest request, CallContext context, Func<Task<bool>>? mayPut = null) =>
+        TraceAsync(TracedRequest.Put, request, context, mayPut);
 
     /// <summary>Other requests fill the recordings during a slow start, so the members that answered start again.</summary>
     internal static async Task<MemberTrace[]> StartAllAsync(
@@ -54,7 +54,7 @@ internal sealed class RequestTracer(
         ? new TraceSubject { ReadContext = unchecked(round.LastContext - round.Requests + 1) }
         : new TraceSubject { RequestId = recording.RequestId };
 
-    private async IAsyncEnumerable<RequestTrace> TraceAsync(TracedRequest kind, IMessage request, CallContext context)
+    private async IAsyncEnumerable<RequestTrace> TraceAsync(TracedRequest kind, IMessage request, CallContext context, Func<Task<bool>>? mayPut = null)
     {
         await authorizer.RequireRootAsync(context);
         ulong id = (ulong)Random.Shared.NextInt64(1, long.MaxValue);
@@ -72,6 +72,11 @@ internal sealed class RequestTracer(
             if (request is PutRequest put)
             {
                 await watcher.StartAsync(watches, put.Key, context);
+            }
+
+            if (mayPut is not null && !await mayPut())
+            {
+                yield break;
             }
 
             var empty = new RequestTrace(kind, headers.MemberId, started);

@@ -195,8 +195,23 @@ public sealed class PlaygroundTests : IAsyncDisposable
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
         Assert.Empty(page.FindAll("#wal"));
         page.FindAll("button").Single(button => button.TextContent == "Send a snapshot").Click();
-        page.WaitForElement(".lessons + #wal");
+        page.WaitForElement(".replay ~ .cluster__lesson > #wal");
         page.WaitForAssertion(() => Assert.Equal([new Experiment(ExperimentKind.FallBehind, 3)], _playground.Done), DashboardContext.Patience);
+    }
+
+    [Theory]
+    [InlineData("Outrun a follower", true)]
+    [InlineData("Cut off the leader", false)]
+    public void The_repair_closes_the_view_of_a_lesson_and_keeps_the_text_of_the_others(string lesson, bool hasView)
+    {
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        page.FindAll("button").Single(button => button.TextContent == lesson).Click();
+        page.WaitForAssertion(() => Assert.Contains(lesson, page.Find(".lessons__text").TextContent, StringComparison.Ordinal));
+        Assert.Equal(hasView ? ["ui/cluster"] : [], page.FindAll(".cluster__lesson a[aria-label^=Close]").Select(link => link.GetAttribute("href")));
+        page.WaitForElement(".lessons__repair:not([disabled])").Click();
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".lessons__repair, .cluster__lesson")));
+        Assert.Equal(!hasView, page.Find(".lessons__text").TextContent.Contains(lesson, StringComparison.Ordinal));
     }
 
     [Fact]

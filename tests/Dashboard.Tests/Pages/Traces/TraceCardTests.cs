@@ -1,7 +1,10 @@
 using Bunit;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Traces;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Traces;
 
@@ -38,6 +41,27 @@ public sealed class TraceCardTests
     }
 
     [Fact]
+    public async Task A_key_that_is_created_while_the_members_start_to_record_is_not_replaced()
+    {
+        await using DashboardContext context = new();
+        context.Services.AddSingleton<IRequestTracer>(new FakeRequestTracer(context.Keys) { OnStart = () => context.Store.Put("/a", "other", 7) });
+        IRenderedComponent<TraceCard> card = context.Render<TraceCard>();
+        Click(card, "Put");
+        Submit(card, "/a", "detaches it from its lease");
+        Assert.Equal(7, Assert.Single(context.Store.All()).Lease);
+    }
+
+    [Fact]
+    public async Task The_only_node_is_not_called_default()
+    {
+        await using DashboardContext context = new();
+        context.Observer.Publish(context.Observer.Current.With(1, member => member with { Name = "default" }));
+        IRenderedComponent<TraceCard> card = context.Render<TraceCard>();
+        Submit(card, "", "This node reads the key");
+        Assert.DoesNotContain(card.FindAll(".step, .trace__summary, .legend"), part => part.TextContent.Contains("default", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Masked_values_and_secrets_are_not_shown()
     {
         await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/m/"u8.ToArray()] });
@@ -49,6 +73,7 @@ public sealed class TraceCardTests
             Assert.Equal(key == "/open", card.Markup.Contains("hunter2", StringComparison.Ordinal));
         }
 
+        Submit(card, "/db/password", ">••••••<");
         Click(card, "Put");
         Submit(card, "/m/b", "you cannot change them here");
     }

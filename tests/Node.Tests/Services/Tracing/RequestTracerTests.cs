@@ -68,6 +68,22 @@ public sealed class RequestTracerTests
     }
 
     [Fact]
+    public async Task A_put_that_is_called_off_after_the_start_writes_nothing()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        bool wasRecording = false;
+        IAsyncEnumerable<RequestTrace> traces = node.Get<IRequestTracer>().TracePutAsync(Put, CallContext.None, () =>
+        {
+            wasRecording = node.Get<ConsensusState>().Trace is not null;
+            return Task.FromResult(false);
+        });
+        Assert.Empty(await traces.ToListAsync(TestContext.Current.CancellationToken));
+        Assert.True(wasRecording);
+        Assert.Null(node.Get<ConsensusState>().Trace);
+        Assert.Empty((await node.Keys.RangeAsync(new RangeRequest { Key = Put.Key }, CallContext.None)).Kvs);
+    }
+
+    [Fact]
     public async Task Only_root_traces()
     {
         await using AuthNode node = await AuthNode.StartAsync();

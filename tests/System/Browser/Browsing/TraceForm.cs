@@ -10,7 +10,7 @@ internal sealed class TraceForm(IPage page)
 
     public ILocator Fact(string label) => Card.Locator($"dt:text-is('{label}') + dd");
 
-    /// <summary>Returns the sentences of the steps, when no more will come. The request must differ from the last one.</summary>
+    /// <summary>Returns the sentences of all steps, also the folded ones, when no more will come. The request must differ from the last one.</summary>
     public async Task<List<string>> TraceAsync(string request, string? key = null)
     {
         ILocator choice = Card.GetByRole(AriaRole.Button, new() { Name = request, Exact = true });
@@ -24,6 +24,12 @@ internal sealed class TraceForm(IPage page)
         await Card.Locator("button[type=submit]").ClickAsync();
         await Expect(Fact("Request")).ToHaveTextAsync(request, new() { IgnoreCase = true });
         await Expect(Card.Locator(".trace__state")).ToBeEmptyAsync();
+        if (await Card.Locator(".trace__fold[aria-expanded=false]").CountAsync() > 0)
+        {
+            await Card.Locator(".trace__fold").ClickAsync();
+            await Expect(Card.Locator(".trace__fold")).ToHaveAttributeAsync("aria-expanded", "true");
+        }
+
         return [.. await Card.Locator(".step__text").AllTextContentsAsync()];
     }
 }

@@ -60,6 +60,7 @@ public sealed class EngineJourneyTests : IDisposable
     private static async Task SeeAnElectionAsync(DriverWindow window)
     {
         await window.ClickAsync("nav a", "Cluster");
+        await window.ClickAsync(".lessons__more");
         await window.ClickAsync(".lessons__start", "Cut off the leader");
         await window.ExpectAsync(".replay[data-film*='It was cut off from']");
         await window.ExpectAsync("#episode-title", "became leader");

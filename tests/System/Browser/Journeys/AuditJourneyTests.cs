@@ -42,7 +42,7 @@ public sealed class AuditJourneyTests(ChromiumFixture chromium)
         await page.Locator("textarea[name=value]").FillAsync("1");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create" }).ClickAsync();
         await Expect(page.Locator("pre.value")).ToHaveTextAsync("1");
-        await window.GoAsync("/ui/raft");
+        await window.GoAsync("/ui/trace");
         await new TraceForm(page).TraceAsync("Put", "traced");
         await window.GoAsync("/ui/users?show=roles&new=1");
         await page.Locator("input[name=name]").FillAsync("app");

@@ -1,4 +1,6 @@
+using System.Globalization;
 using Microsoft.Playwright;
+using WebEtcd.Dashboard.Pages.Playground;
 using WebEtcd.Shared.Observation;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
@@ -52,6 +54,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("copy", "/ui/copy"),
         ("copy-plan", "/ui/copy?from=/config/&to=/settings/"),
         ("leases", "/ui/leases"),
+        ("leases-found", "/ui/leases?find=/services/&order=soonest"),
         ("leases-grant", "/ui/leases?new=1"),
         ("locks", "/ui/leases?show=locks"),
         ("storage", "/ui/storage?hash=3"),
@@ -61,6 +64,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("members-remove", "/ui/cluster?do=remove&member=2"),
         ("members-move", "/ui/cluster?do=move-leader&member=2"),
         ("raft", "/ui/raft"),
+        ("trace", "/ui/trace"),
         ("watchers", "/ui/watchers"),
         ("txn", "/ui/txn"),
         ("txn-built", "/ui/txn?if=mod%20%3D%20/config/app/greeting%205&then=put%20/a%20b&then=delete-prefix%20/tmp/&else=get-prefix%20/config/"),
@@ -184,6 +188,64 @@ public sealed class LayoutTests(ChromiumFixture chromium)
     }
 
     [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public async Task The_topology_is_on_the_first_screen_in_every_lesson(int members)
+    {
+        await using DemoNode node = await DemoNode.StartAsync(members: members, playground: true);
+        DemoElections.RepeatedPreVotes(node);
+        await using Window window = await chromium.OpenAsync(node.Address, 1440, 900);
+        ILocator topology = window.Page.Locator(".replay__now .topology");
+        foreach (PlaygroundLesson lesson in PlaygroundLesson.All)
+        {
+            await window.ShowAsync($"/ui/cluster?lesson={lesson.Name}");
+            await Assertions.Expect(window.Page.Locator(".lessons__text")).ToContainTextAsync(lesson.Title);
+            await Assertions.Expect(topology).ToBeInViewportAsync(new() { Ratio = 0.99f });
+            if (lesson.HasView)
+            {
+                await Assertions.Expect(window.Page.Locator(".cluster__lesson [aria-label^=Close]")).ToBeInViewportAsync();
+            }
+
+            await window.Page.SetViewportSizeAsync(390, 844);
+            await Assertions.Expect(topology).ToBeInViewportAsync(new() { Ratio = 0.99f });
+            Assert.InRange((await topology.BoundingBoxAsync())!.Y, 0, 844 / 2);
+            await window.Page.SetViewportSizeAsync(1440, 900);
+        }
+    }
+
+    [Theory]
+    [InlineData("prod-webetcd-{0}", 3)]
+    [InlineData("ip-10-0-1-1{0}7.eu-west-1.compute.internal", 5)]
+    [InlineData("{1}-etcd", 3)]
+    public async Task Members_with_real_names_can_be_told_apart(string pattern, int members)
+    {
+        // Counts the names of which a part is cut off. Boxes that scroll, and text for screen readers, cut nothing.
+        const string CutNames = """
+            [...document.querySelectorAll(':is([data-member], [data-member] *):not(svg *, .visually-hidden)')].filter(part =>
+              part.textContent.trim() && /hidden|clip/.test(getComputedStyle(part).overflowX) && part.scrollWidth > part.clientWidth + 1).length
+            """;
+        await using DemoNode node = await DemoNode.StartAsync(members: members);
+        DemoData.Fill(node);
+        string NameOf(ulong id) => string.Format(CultureInfo.InvariantCulture, pattern, id - 1, (char)('a' + (int)id - 1));
+        node.Observer.Publish(node.Observer.Current with
+        {
+            Members = [.. node.Observer.Current.Members.Select(member => member with { Name = NameOf(member.MemberId) })],
+        });
+        await using Window window = await chromium.OpenAsync(node.Address, 320, 900);
+        foreach (string page in new[] { "", "/cluster?member=2", "/metrics", "/logs", "/slow-requests", "/storage", "/raft", "/trace" })
+        {
+            await ShootAsync(window, $"names-{NameOf(1)[..2]}{page.Split('?')[0].Replace('/', '-')}", "/ui" + page, 320, "light");
+            await AssertFitsAsync(window, $"a name on /ui{page}", 320, CutNames);
+        }
+
+        await window.ShowAsync("/ui/cluster");
+        foreach (string labels in new[] { ".replay__now .node__name", ".ribbon__who" })
+        {
+            Assert.Equal(members, (await window.Page.Locator(labels).AllTextContentsAsync()).Distinct().Count());
+        }
+    }
+
+    [Theory]
     [MemberData(nameof(Widths))]
     public async Task Maintenance_pages_fit_too(int width, string theme)
     {
@@ -208,6 +270,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address, width, 900, theme == "dark" ? ColorScheme.Dark : ColorScheme.Light);
         await ShootAsync(window, "playground", "/ui/cluster", width, theme);
         await ShootAsync(window, "playground-snapshot", "/ui/cluster?lesson=snapshot", width, theme);
+        await ShootAsync(window, "playground-trace", "/ui/cluster?lesson=outrun", width, theme);
         await ShootAsync(window, "playground-node", "/ui/cluster?member=infra1&lesson=cut", width, theme);
         await ShootAsync(window, "playground-bar", "/ui", width, theme);
         foreach ((string name, string query) in new[] { ("palette", ""), ("palette-keys", "/config/app/") })

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
+using WebEtcd.Shared.Services;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Harness;
 using static Microsoft.Playwright.Assertions;
@@ -48,7 +49,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     {
         await using Visit visit = await Visit.StartAsync(chromium);
         IPage page = visit.Page;
-        await visit.ClickAsync("Send a snapshot");
+        await visit.StartLessonAsync("Send a snapshot");
         await Expect(page.Locator(".replay__now .link[data-state=broken]")).ToHaveCountAsync(2);
         await Expect(page.Locator("#wal .segment--released").First).ToContainTextAsync("deleted", new() { Timeout = PatienceMs });
         await Expect(page.Locator(".lessons__notes summary")).ToContainTextAsync("has caught up by a snapshot", new() { Timeout = PatienceMs });
@@ -57,6 +58,8 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(2);
         await visit.ShootAsync("snapshot");
 
+        await page.GetByRole(AriaRole.Link, new() { Name = "Close the WAL view" }).ClickAsync();
+        await Expect(page.Locator("#wal")).ToHaveCountAsync(0);
         await page.GetByRole(AriaRole.Link, new() { Name = "Watch the WALs and snapshots" }).ClickAsync();
         await Expect(page.Locator("h1")).ToHaveTextAsync("Storage");
         await visit.Window.GoAsync("/ui/changes");
@@ -69,17 +72,18 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await using Visit visit = await Visit.StartAsync(chromium);
         await visit.GoToAsync("follower");
         TraceForm form = new(visit.Page);
-        await visit.ClickAsync("Outrun a follower");
+        await visit.StartLessonAsync("Outrun a follower");
         await Expect(visit.Notes).ToContainTextAsync("takes 500 ms longer");
         await form.TraceAsync("Put");
         await Expect(form.Card).ToContainTextAsync("completed the quorum");
 
         // The slow follower's acknowledgement is added when it comes.
         await Expect(form.Card.Locator(".step", new() { HasText = "acknowledges the entry" })).ToHaveCountAsync(2);
+        await Expect(form.Card.Locator(".trace__fold")).ToHaveCountAsync(0);
         await visit.ShootAsync("outrun");
         await visit.RepairAsync();
 
-        await visit.ClickAsync("Read a stale value");
+        await visit.StartLessonAsync("Read a stale value");
         await Expect(visit.Notes).ToContainTextAsync("from old to new");
         await form.TraceAsync("Serializable read");
         await Expect(form.Fact("Value")).ToHaveTextAsync("old");
@@ -90,7 +94,9 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await visit.Window.AssertCleanAsync("a failed read");
 
         await visit.RepairAsync();
-        await form.TraceAsync("Serializable read");
+        await Expect(form.Card).ToHaveCountAsync(0);
+        await visit.Page.GetByRole(AriaRole.Link, new() { Name = "Trace a request" }).ClickAsync();
+        await form.TraceAsync("Serializable read", Experiment.StaleKey);
         await form.TraceAsync("Linearizable read");
         await Expect(form.Fact("Value")).ToHaveTextAsync("new");
     }
@@ -175,7 +181,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
     private static async Task LoseTheQuorumAsync(Visit visit)
     {
         IPage page = visit.Page;
-        await visit.ClickAsync("Lose the quorum");
+        await visit.StartLessonAsync("Lose the quorum");
         await Expect(page.Locator(".page-head")).ToContainTextAsync("No quorum");
         await Expect(page.Locator(".replay__now .node[data-role=down]")).ToHaveCountAsync(2);
         await Expect(page.Locator(".replay__now .node[data-role=leader]")).ToHaveCountAsync(0);
@@ -204,7 +210,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
 
     private static async Task GrowTheClusterAsync(Visit visit)
     {
-        await visit.ClickAsync("Grow the cluster");
+        await visit.StartLessonAsync("Grow the cluster");
         await Expect(visit.Notes).ToContainTextAsync("n4 is added as a learner.");
         await Expect(visit.Node("n4")).ToHaveAttributeAsync("data-role", "follower", new() { Timeout = PatienceMs });
         await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.");
@@ -222,12 +228,12 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         await Expect(visit.Notes).ToContainTextAsync("n3 is replaced.", new() { Timeout = PatienceMs });
         await Expect(visit.Page.Locator(".news__item", new() { HasText = "damage" })).ToHaveCountAsync(0);
 
-        await visit.ClickAsync("Damage a disk");
+        await visit.StartLessonAsync("Damage a disk");
         await Expect(visit.Notes.Locator("li", new() { HasText = "because of its damage" })).ToHaveCountAsync(2, new() { Timeout = PatienceMs });
         await visit.ShootAsync("removed");
         await Expect(visit.Quorum).ToHaveTextAsync("Quorum is 3 of 4. You can lose 1 member.", new() { Timeout = PatienceMs });
 
-        await visit.ClickAsync("Damage a disk");
+        await visit.StartLessonAsync("Damage a disk");
         ILocator healing = visit.Page.Locator(".lessons__healing");
         await Expect(healing).ToContainTextAsync("a person must decide");
         await Expect(visit.Page.Locator(".replay__now .node[data-damaged]")).ToContainTextAsync("damaged data");
@@ -304,6 +310,12 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
 
         public Task ClickAsync(string button) => Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync(new() { Timeout = PatienceMs });
 
+        public async Task StartLessonAsync(string lesson)
+        {
+            await Page.StartLessonAsync(lesson);
+            await Expect(Page.Locator(".lessons__text")).ToContainTextAsync(lesson);
+        }
+
         /// <summary>Opens the page on a node with this role.</summary>
         public async Task GoToAsync(string role)
         {
@@ -315,7 +327,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
         /// <param name="outcome">What the playground prints after the node's name.</param>
         public async Task<string> DisturbLeaderAsync(string lesson, string outcome)
         {
-            await ClickAsync(lesson);
+            await StartLessonAsync(lesson);
             return await Eventually.GetAsync(outcome, () =>
                 Task.FromResult(Regex.Match(playground.Printed, $"(n[1-5]) {outcome}") is { Success: true } match ? match.Groups[1].Value : null));
         }

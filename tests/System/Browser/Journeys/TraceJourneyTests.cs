@@ -1,5 +1,6 @@
 using System.Globalization;
 using Google.Protobuf;
+using Microsoft.Playwright;
 using WebEtcd.Bench.Disks;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
@@ -33,7 +34,7 @@ public sealed class TraceJourneyTests(ChromiumFixture chromium) : ClusterTest
 
         await using Window window = await chromium.OpenAsync(new Uri(serving.Ports.ClientUrl));
         await window.GoAsync("/ui/slow-requests");
-        await window.Page.GetByText("Trace a request").ClickAsync();
+        await window.Page.GetByRole(AriaRole.Link, new() { Name = "Trace a request" }).ClickAsync();
         TraceForm form = new(window.Page);
         AssertOrder(await form.TraceAsync("Linearizable read"), "for the read index", "needs no heartbeats", "reads the key", "gets the response");
 
@@ -62,34 +63,15 @@ public sealed class TraceJourneyTests(ChromiumFixture chromium) : ClusterTest
         Assert.InRange(MsOf(TimeOf(commit)), (2 * LinkMs) + SyncMs, MsOf(TimeOf("gets the response")));
         Assert.True(MsOf(TimeOf("gets the response")) >= (4 * LinkMs) + SyncMs - 5);
 
+        await Expect(form.Card.Locator(".trace__parts")).Not.ToContainTextAsync(slow.Name);
+        await Expect(form.Card.Locator(".trace__fold")).ToContainTextAsync(slow.Name);
+
         slow.Disk.DelayMs = 0;
         await form.Card.GetByText("Show as a table").ClickAsync();
         await Expect(form.Card.Locator("tbody tr")).ToHaveCountAsync(steps.Count);
         await window.AssertCleanInBothThemesAsync("a traced put");
 
         string TimeOf(string text) => times[IndexOf(steps, text)];
-    }
-
-    [Fact]
-    public async Task A_member_of_the_first_release_has_only_the_arrows_that_others_saw()
-    {
-        ServerCluster cluster = Prepare(new ClusterOptions { Size = 2, Flags = Flags });
-        (ClusterMember serving, ClusterMember released) = (cluster.Members[0], cluster.Members[1]);
-        released.Program = ServerProgram.Released(Release.First);
-        await cluster.StartAsync();
-        await MakeLeaderAsync(cluster, serving);
-        await using Window window = await chromium.OpenAsync(new Uri(serving.Ports.ClientUrl));
-        await window.GoAsync("/ui/raft");
-        TraceForm form = new(window.Page);
-        AssertOrder(await form.TraceAsync("Linearizable read"), "sends heartbeats", $"The confirmation of {released.Name} completed the quorum");
-
-        await MakeLeaderAsync(cluster, released);
-        List<string> steps = await form.TraceAsync("Put", "/traced");
-        AssertOrder(steps, "forwards the put", "appends entry", "learns of the commit", "gets the response");
-        Assert.DoesNotContain(steps, step => step.StartsWith(released.Name, StringComparison.Ordinal));
-        await Expect(form.Card.Locator(".trace__gap")).ToContainTextAsync($"{released.Name} did not report");
-        await Expect(form.Card.Locator(".sequence .arrow--dotted")).ToHaveCountAsync(4);
-        await Expect(form.Fact("Quorum")).ToHaveCountAsync(0);
     }
 
     private static ServerProgram AnHourAhead(ServerProgram program)
@@ -119,7 +101,7 @@ public sealed class TraceJourneyTests(ChromiumFixture chromium) : ClusterTest
     }
 
     private static double MsOf(string time) =>
-        double.Parse(time.Trim('≈', '+', ' ', 'm', 's'), CultureInfo.InvariantCulture) * (time.EndsWith("ms", StringComparison.Ordinal) ? 1 : 1000);
+        double.Parse(time.Trim('≈', ' ', 'm', 's'), CultureInfo.InvariantCulture) * (time.EndsWith("ms", StringComparison.Ordinal) ? 1 : 1000);
 
     private static int IndexOf(List<string> steps, string text) => steps.FindIndex(step => step.Contains(text, StringComparison.Ordinal));
 

@@ -15,11 +15,12 @@ internal static class PagesUnderTest
         },
         new("/ui/elections") { Observing = [""] },
         new("/ui/members") { Observing = [""] },
+        new("/ui/trace") { Observing = [""] },
         new("/ui/raft") { Asking = [""], Filled = ["?at=1010", "?at=7"] },
         new("/ui/storage") { Observing = [""], Asking = ["?hash=3", "?space=/"] },
         new("/ui/watchers") { Asking = [""], Filled = ["?find=nothing"] },
         new("/ui/follow") { Observing = [""] },
-        new("/ui/playground") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut", "?lesson=snapshot"] },
+        new("/ui/playground") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut", "?lesson=snapshot", "?lesson=outrun"] },
         new("/ui/keys")
         {
             Asking = ["", "?new=1", "?key=none", "?key=none&versions=all", "?rev=1"],
@@ -44,7 +45,7 @@ internal static class PagesUnderTest
             Observing = [""],
             Filled = ["?if=mod%20%3D%20/config/app/greeting%205&if=lease%20%3D%20/a%200&then=put%20/a%20b&then=delete-prefix%20/tmp/&else=get-prefix%20/config/"],
         },
-        new("/ui/leases") { Asking = ["", "?new=1", "?show=locks"] },
+        new("/ui/leases") { Asking = ["", "?new=1", "?show=locks"], Filled = ["?order=soonest", "?find=none"] },
         new("/ui/diff") { Observing = [""], Asking = ["?prefix=/config/&from=1"], Filled = ["?prefix=/config/&from=2", "?from=9999"] },
         new("/ui/changes") { Observing = ["?since=soon"], Asking = [""], Filled = ["?prefix=/config/&user=ann", "?open=3.0", "?kind=delete&way=grpc"] },
         new("/ui/restore") { Observing = ["", "?asof=soon"], Filled = ["?prefix=/config/&asof=3", "?undo=4"] },

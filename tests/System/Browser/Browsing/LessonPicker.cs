@@ -1,0 +1,21 @@
+using Microsoft.Playwright;
+
+namespace WebEtcd.SystemTests.Browser.Browsing;
+
+/// <summary>The lessons on the Cluster page of a playground.</summary>
+internal static class LessonPicker
+{
+    /// <summary>A lesson waits until all nodes have started and follow a leader.</summary>
+    private const float PatienceMs = 180_000;
+
+    public static async Task StartLessonAsync(this IPage page, string title)
+    {
+        ILocator lesson = page.Locator(".lessons__start", new() { HasText = title });
+        if (!await lesson.IsVisibleAsync())
+        {
+            await page.GetByRole(AriaRole.Button, new() { Name = "More lessons" }).ClickAsync();
+        }
+
+        await lesson.ClickAsync(new() { Timeout = PatienceMs });
+    }
+}
