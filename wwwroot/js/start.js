@@ -52,16 +52,20 @@
   }
 
   function awaitSecret() {
-    if (webetcdShownOnce.isOpen()) {
-      show("This page must load again. It waits until you close the dialog, whose secret is not shown again.");
-    }
+    show("This page must load again. It waits until you close the dialog, whose secret is not shown again.");
     return webetcdShownOnce.released();
   }
 
   // Loads the page again, and ends all other attempts. After an ended session, the node asks for a sign-in first.
   async function loadAgain(answer) {
     lostAt = -1;
-    await awaitSecret();
+    if (webetcdShownOnce.isOpen()) {
+      // The node may be gone again by then.
+      await awaitSecret();
+      lostAt = 0;
+      recover();
+      return;
+    }
     show(answer === "sign-in" ? "Your session has ended. Opening the sign-in…" : `${here} answers again. Loading the page…`);
     reload();
   }

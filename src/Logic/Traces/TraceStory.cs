@@ -146,6 +146,8 @@ internal sealed class TraceStory
                 $"It reached the WAL of {Text.NamesOf(seen[Appended].Select(moment => moment.Member).Distinct())}, but no commit was seen. {Open}",
             _ when seen.Contains(PutSent) => $"{serving} forwarded it, but no member reported its entry. {Open}",
             _ when seen.Contains(Proposed) => $"It was not seen to reach a leader. {Open}",
+            _ when Trace.Members.Any(member => member.Id == Trace.ServingId && member.Coverage != TraceCoverage.Full) =>
+                "How far it came was not recorded.",
             _ when seen.Contains(ReadReleased) => $"{serving} was up to date, and refused the read itself.",
             _ when seen.Contains(ReadConfirmed) => $"{serving} had the read index, but was not seen to apply it.",
             _ when seen.Contains(HeartbeatSent) && !seen.Contains(ReadIndexSent) => "No quorum was seen to confirm the leader.",

@@ -66,22 +66,19 @@ internal sealed class SignOutService(
         }
 
         AuthState state = auth.State;
+        string? kept = null;
         if (await FindLoginAsync(previous, state) is { } old && (await FindLoginAsync(token, state))?.User == old.User)
         {
-            if (tokens.Renew(previous, token) is { } renewed)
-            {
-                return renewed;
-            }
-
-            // The browser never gets the token of a new sign-in, so that one needs no sign-out.
-            if (old.Revision >= state.Revision)
-            {
-                return previous;
-            }
+            kept = tokens.Renew(previous, token) ?? (old.Revision >= state.Revision ? previous : null);
         }
 
-        await SignOutAsync(previous);
-        return token;
+        // No later sign-out could end the login that the cookie loses. After a failover, another host's cookie still has it.
+        if (!SignOutList.FingerprintsOf(previous).Intersect(SignOutList.FingerprintsOf(token)).Any())
+        {
+            await SignOutAsync(kept is null ? previous : token);
+        }
+
+        return kept ?? token;
     }
 
     public bool IsSignedOut(string token) => list.Contains(token);

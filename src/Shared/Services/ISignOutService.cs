@@ -10,8 +10,8 @@ public interface ISignOutService
     Task SignOutAsync(string token);
 
     /// <summary>
-    /// Returns the token for a browser that has one login and gets another. For the same user, the two become one login,
-    /// so its tabs continue and one sign-out ends them all. Otherwise the previous login ends.
+    /// Returns the token for a browser that has one login and gets another. For the same user, the previous login continues
+    /// with its tabs, and the other one ends. Otherwise the previous login ends.
     /// </summary>
     /// <param name="previous">The token of the browser, valid or not.</param>
     /// <param name="token">A valid token.</param>

@@ -169,6 +169,12 @@ public sealed class JwtTests : IDisposable
             Assert.Null(await node.PutAsync("k", new CallContext { Token = tokens[^1] }));
         }
 
+        // A tab with the first token fails over, and so does one of another login.
+        string moved = (await node.LoginAsync("root", "rpw")).Token!;
+        tokens.Add(await signOuts.ReplaceAsync(tokens[^1], tokens[0]));
+        tokens.Add(await signOuts.ReplaceAsync(tokens[^1], moved));
+        Assert.True(signOuts.IsSignedOut(moved));
+
         Assert.DoesNotContain(tokens, signOuts.IsSignedOut);
         await signOuts.SignOutAsync(tokens[leaving]);
         foreach (string token in tokens)

@@ -103,7 +103,7 @@ public sealed class SignOutTests : IAsyncLifetime
         CallContext second = await _node.LoginAsync(user, password);
         Assert.Equal(continues ? first.Token : second.Token, await signOuts.ReplaceAsync(first.Token!, second.Token!));
         Assert.Equal(continues ? null : EtcdErrors.InvalidAuthToken, await _node.PutAsync("k", first));
-        Assert.Equal(!continues, signOuts.IsSignedOut(first.Token!));
+        Assert.Equal((!continues, continues), (signOuts.IsSignedOut(first.Token!), signOuts.IsSignedOut(second.Token!)));
     }
 
     [Fact]

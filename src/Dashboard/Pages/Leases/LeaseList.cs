@@ -50,18 +50,23 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
     };
 
     /// <summary>Selects the leases of an address, and reads them.</summary>
-    public Task LoadAsync(LeasesAddress address, CallContext call)
+    public async Task LoadAsync(LeasesAddress address, CallContext call)
     {
         _selectedAt = default;
-        return ReadAsync(address, selects: true, static () => false, call);
+        await ReadAsync(address, selects: true, static () => false, call);
+        if (Error is not null)
+        {
+            // The rows of another address must not stand as the result of this one.
+            (_page, Rows, _selectedAt) = (null, null, default);
+        }
     }
 
     /// <summary>Reads the page again.</summary>
-    /// <param name="leaseCount">The number of all leases.</param>
+    /// <param name="visits">About how many leases and keys a selection visits.</param>
     /// <param name="isHeld">While it is true, rows get their new times, but neither come, go nor change their size.</param>
-    public async Task RefreshAsync(LeasesAddress address, long leaseCount, Func<bool> isHeld, CallContext call)
+    public async Task RefreshAsync(LeasesAddress address, long visits, Func<bool> isHeld, CallContext call)
     {
-        bool isOld = WallClock.HasPassed(TimeSpan.FromSeconds((double)leaseCount / VisitsPerSecond), _selectedAt, time.GetUtcNow());
+        bool isOld = WallClock.HasPassed(TimeSpan.FromSeconds((double)visits / VisitsPerSecond), _selectedAt, time.GetUtcNow());
         await ReadAsync(address, selects: isOld && !isHeld(), isHeld, call);
         if (!isOld && Rows is { Count: 0 } && _page is { Ids.Count: > 0 })
         {
@@ -95,7 +100,7 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
             }
 
             // A lease that a link or the search names by its whole ID is shown also if the list lacks it.
-            long? named = address.Find.Length == 0 ? address.Lease : address == address.FirstPage ? LeasesAddress.ParseId(address.Find) : null;
+            long? named = address.Lease ?? (address == address.FirstPage ? LeasesAddress.ParseId(address.Find) : null);
             long[] ids = isHeld() && Rows is not null ? [.. Rows.Select(row => row.Id)] : [.. _page?.Ids ?? []];
             ids = named is { } id && !ids.Contains(id) ? [id, .. ids] : ids;
             LeaseRow?[] read = await Task.WhenAll(ids.Select(each => ReadOrUnknownAsync(each, call)));

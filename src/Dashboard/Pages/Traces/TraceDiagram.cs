@@ -42,7 +42,8 @@ internal sealed class TraceDiagram
             foreach (TraceLeader elected in story.Elected.Where(elected => elected.FirstStep == step))
             {
                 string text = $"An election has made {story.Text.NamesOf([elected.Member])} the leader of term {Units.Count(elected.Term)}.";
-                rows.Add(new SequenceRow(LaneOf(elected.Member), "leads", "", text, "A trace does not record the votes.", rows[^1].Stretches));
+                IReadOnlyList<string> stretches = rows.LastOrDefault()?.Stretches ?? [];
+                rows.Add(new SequenceRow(LaneOf(elected.Member), "leads", "", text, "A trace does not record the votes.", stretches));
             }
 
             TimeSpan pause = index + 1 < shown.Length ? shown[index + 1].Main.At - step.Main.At : TimeSpan.Zero;

@@ -179,6 +179,18 @@ public sealed class LeasesTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_failed_search_shows_no_earlier_rows()
+    {
+        _context.Leases.SecondsLeft[0xa] = 3000;
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
+        _context.Leases.ListRefusal = EtcdErrors.Timeout;
+        page.Find("input[name=find]").Change("other/");
+        page.Find("form[role=search]").Submit();
+        page.WaitForAssertion(() => Assert.Equal("", IdsOf(page)));
+        Assert.Contains("could not be listed", page.Find(".notice").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void An_order_that_no_leader_has_reported_is_not_claimed()
     {
         _context.Leases.SecondsLeft[0xa] = 3000;
@@ -193,7 +205,7 @@ public sealed class LeasesTests : IAsyncDisposable
     {
         (_context.Leases.SecondsLeft[0xa], _context.Leases.SecondsLeft[0xb], _context.Leases.SecondsLeft[0xc]) = (100, 200, 300);
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?order=soonest");
-        page.Find(".card--rows").PointerEnter();
+        page.Find(".lease-rows").PointerEnter();
         _context.Store.Put("late", "v", 0xb);
         (_context.Leases.SecondsLeft[0xb], _context.Leases.SecondsLeft[0xd]) = (40_000, 50);
         _context.Leases.SecondsLeft.Remove(0xa);
@@ -203,7 +215,7 @@ public sealed class LeasesTests : IAsyncDisposable
         page.Find("button[aria-label='Revoke lease b']").Click();
         page.WaitForAssertion(() => Assert.Equal("late", page.Find(".dialog__keys li").TextContent));
 
-        page.Find(".card--rows").PointerLeave();
+        page.Find(".lease-rows").PointerLeave();
         page.WaitForAssertion(() => Assert.Equal("d c b", IdsOf(page)));
     }
 
@@ -217,12 +229,12 @@ public sealed class LeasesTests : IAsyncDisposable
         LeasesAddress address = new(null, null, false);
         await list.LoadAsync(address, CallContext.None);
         _context.Leases.SecondsLeft[1] = 50;
-        await list.RefreshAsync(address, leaseCount: 100_000, () => false, CallContext.None);
+        await list.RefreshAsync(address, visits: 100_000, () => false, CallContext.None);
         Assert.Equal((1, 50), (selections, list.Rows![0].SecondsLeft));
 
         _context.Leases.SecondsLeft.Remove(1);
         _context.Leases.SecondsLeft[2] = 60;
-        await list.RefreshAsync(address, leaseCount: 100_000, () => false, CallContext.None);
+        await list.RefreshAsync(address, visits: 100_000, () => false, CallContext.None);
         Assert.Equal(2, list.Rows![0].Id);
     }
 
