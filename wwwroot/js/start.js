@@ -376,6 +376,10 @@
       // A new page may have put the focus into its first field. Or the user has entered a field, since this call comes a round trip later.
       if (!document.activeElement?.matches("main :is([data-first-field], input, textarea, select)")) {
         document.querySelector("main h1")?.focus();
+        // The focus has scrolled away from a section that the address names.
+        if (location.hash && location.hash !== "#main") {
+          document.getElementById(location.hash.slice(1))?.scrollIntoView();
+        }
       }
     },
   };

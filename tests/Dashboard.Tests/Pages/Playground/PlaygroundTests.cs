@@ -201,7 +201,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
 
     [Theory]
     [InlineData("Outrun a follower", true)]
-    [InlineData("Cut off the leader", false)]
+    [InlineData("Lose the quorum", false)]
     public void The_repair_closes_the_view_of_a_lesson_and_keeps_the_text_of_the_others(string lesson, bool hasView)
     {
         _context.Services.AddSingleton<IPlaygroundService>(_playground);

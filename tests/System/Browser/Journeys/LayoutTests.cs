@@ -221,8 +221,9 @@ public sealed class LayoutTests(ChromiumFixture chromium)
     {
         // Counts the names of which a part is cut off. Boxes that scroll, and text for screen readers, cut nothing.
         const string CutNames = """
-            [...document.querySelectorAll(':is([data-member], [data-member] *):not(svg *, .visually-hidden, .row__path)')].filter(part =>
-              part.textContent.trim() && /hidden|clip/.test(getComputedStyle(part).overflowX) && part.scrollWidth > part.clientWidth + 1).length
+            [...document.querySelectorAll(':is([data-member], [data-member] *):not(svg *, .row__path)')].filter(part =>
+              part.textContent.trim() && /hidden|clip/.test(getComputedStyle(part).overflowX)
+              && part.clientWidth > 1 && part.scrollWidth > part.clientWidth + 1).length
             """;
         await using DemoNode node = await DemoNode.StartAsync(members: members);
         DemoData.Fill(node);
