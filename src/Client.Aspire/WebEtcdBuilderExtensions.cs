@@ -8,9 +8,13 @@ public static class WebEtcdBuilderExtensions
 {
     private const string DataFolder = "obj";
 
+    /// <summary>A variable, because a flag would override the user's variable, and stop a server that does not know it.</summary>
+    private const string TracingVariable = "ETCD_ENABLE_DISTRIBUTED_TRACING";
+
     /// <summary>
     /// Adds a node of WebEtcd. It runs the command <c>webetcd</c>, which <c>dotnet tool install</c> installs. Its data is in the folder <c>obj</c> of this project, and is
-    /// kept until you delete that folder.
+    /// kept until you delete that folder. The node exports its spans to Aspire's dashboard, unless you set the variable
+    /// <c>ETCD_ENABLE_DISTRIBUTED_TRACING</c> to <c>false</c>.
     /// </summary>
     /// <param name="builder">The application.</param>
     /// <param name="name">The name of the resource, and of the connection string that other resources get by <c>WithReference</c>.</param>
@@ -43,6 +47,8 @@ public static class WebEtcdBuilderExtensions
                 }
             })
             .WithDataDirectory(Path.Combine(DataFolder, name + ".webetcd"))
+            .WithOtlpExporter()
+            .WithEnvironment(TracingVariable, builder.Configuration[TracingVariable] ?? "true")
             .WithHttpHealthCheck("/health")
             .WithUrlForEndpoint(WebEtcdResource.ClientEndpoint, url => url.DisplayText = "Dashboard")
             .ExcludeFromManifest();

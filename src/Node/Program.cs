@@ -31,6 +31,7 @@ return args switch
     ["take-over", .. string[] rest] => await RunUntilInterruptedAsync(stop => TakeOverCommand.RunAsync(rest, Console.Out, Console.Error, stop)),
     ["snapshot", .. string[] rest] => await SnapshotCommand.RunAsync(rest),
     ["tls", .. string[] rest] => await TlsCommand.RunAsync(rest, Console.Out, Console.Error),
+    ["gateway" or "grpc-proxy", ..] => await ReferToEtcdAsync(args[0]),
     _ => await ServeAsync(args),
 };
 
@@ -50,5 +51,13 @@ static async Task<int> ServeAsync(string[] args)
 {
     // First of all, since a signal may arrive at any moment.
     using var signals = new StopSignals();
-    return await ServerProgram.RunAsync(args, signals, EtcdutlDirectory.ConvertAsync);
+    return signals.ExitCodeOf(await ServerProgram.RunAsync(args, signals, EtcdutlDirectory.ConvertAsync));
+}
+
+static async Task<int> ReferToEtcdAsync(string command)
+{
+    await Console.Error.WriteLineAsync(
+        $"webetcd: there is no {command} command. etcd's own works in front of WebEtcd: run 'etcd {command} start' of an etcd release, "
+        + "with WebEtcd's client URLs as --endpoints. See 'Procedures that differ from etcd' in docs/migrating.md.");
+    return 2;
 }

@@ -18,6 +18,7 @@ internal static class CallHeaders
             headers.Add("hasleader", "true");
         }
 
+        ClientTelemetry.AddTraceParent(headers);
         return headers;
     }
 

@@ -25,6 +25,23 @@ internal sealed class ClientTelemetry : IDisposable
         _activity = operation.IsTraced ? Source.StartActivity(operation.Name, ActivityKind.Client) : null;
     }
 
+    /// <summary>
+    /// Makes the current call's span the parent of the server's. gRPC and HttpClient would name spans of their own, which few programs export.
+    /// </summary>
+    public static void AddTraceParent(Metadata headers)
+    {
+        if (Activity.Current is { } span && span.Source == Source)
+        {
+            DistributedContextPropagator.Current.Inject(span, headers, static (carrier, name, value) =>
+            {
+                if (name == "traceparent")
+                {
+                    ((Metadata)carrier!).Add(name, value);
+                }
+            });
+        }
+    }
+
     /// <summary>Sets the member that is called. After retries, the last member is recorded.</summary>
     public void SetMember(Endpoint endpoint) => _member = endpoint.Address;
 

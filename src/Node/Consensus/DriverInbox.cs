@@ -94,6 +94,16 @@ internal sealed class DriverInbox(MemoryShare? memory = null)
         }
     }
 
+    /// <summary>The amount of queued work. Read without the lock, so the numbers may be of different moments.</summary>
+    public (int Messages, int Proposals, int Reads, int Commands) Waiting
+    {
+        get
+        {
+            Work work = Volatile.Read(ref _incoming);
+            return (work.Messages.Count, work.Proposals.Count, work.Reads.Count, work.Commands.Count);
+        }
+    }
+
     /// <summary>Takes all work without waiting. The result is valid until the next call of <see cref="Take"/> or <see cref="WaitAndTake"/>.</summary>
     public Work Take()
     {

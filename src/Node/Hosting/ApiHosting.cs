@@ -7,6 +7,7 @@ using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Spans;
 
 namespace WebEtcd.Node.Hosting;
 
@@ -15,6 +16,11 @@ internal static class ApiHosting
 {
     public static IServiceCollection AddApis(this IServiceCollection services, NodeOptions options)
     {
+        if (options.Tracing.Export is not null)
+        {
+            services.AddSingleton(options.Tracing).AddSingleton<SpanExport>().AddSingleton(static p => p.GetRequiredService<SpanExport>().Spans);
+        }
+
         services.AddRouting();
         services.AddGrpcApi(grpc =>
         {

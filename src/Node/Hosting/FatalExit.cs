@@ -10,7 +10,6 @@ namespace WebEtcd.Node.Hosting;
 /// </summary>
 internal sealed unsafe class FatalExit
 {
-    private const int ExitCode = 1;
     private const int StandardError = 2;
     private const int TickMs = 1000;
     private const int MaxTicksAfterFailure = 15;
@@ -18,10 +17,16 @@ internal sealed unsafe class FatalExit
     /// <summary>Running calls get 30 seconds, and the last checkpoint follows. The pods of the chart are killed after 60.</summary>
     private const int MaxStopTicks = 50;
 
+    /// <summary>An operator sends SIGQUIT to a node that seems to hang, so its stop is likely to hang too.</summary>
+    private const int MaxQuitTicks = 10;
+
+    private const int MaxReportWaitMs = 2000;
+
     private static readonly ManualResetEvent Ending = new(initialState: false);
 
     private readonly byte[] _hangLine = Encoding.UTF8.GetBytes("webetcd: the node has failed and does not stop in order, so it ends now.\n");
     private readonly byte[] _stopLine = Encoding.UTF8.GetBytes($"webetcd: the stop has not ended within {MaxStopTicks} s, so the node ends now.\n");
+    private readonly byte[] _quitLine = Encoding.UTF8.GetBytes($"webetcd: the stop has not ended within {MaxQuitTicks} s of SIGQUIT, so the node ends now.\n");
     private readonly byte[] _threadLine = Encoding.UTF8.GetBytes(
         "webetcd: cannot start a thread. Raise the limit on threads (pids.max of the container, TasksMax= of the unit, or ulimit -u), "
         + "or on address space (ulimit -v), and start the node again.\n");
@@ -33,6 +38,7 @@ internal sealed unsafe class FatalExit
     private long _heapLimitBytes;
     private volatile bool _hasFailed;
     private volatile bool _isStopping;
+    private volatile bool _isQuitting;
     private int _isEnding;
     private int _examiningThread;
 
@@ -62,6 +68,15 @@ internal sealed unsafe class FatalExit
 
     /// <summary>Call it when the process begins to end, for whatever reason.</summary>
     public void OnStopping() => _isStopping = true;
+
+    /// <summary>Starts the deadline of SIGQUIT, and prints the report. Does not wait long for a standard error that is not read.</summary>
+    public void OnQuit(Func<string> writeReport)
+    {
+        _isQuitting = true;
+        var printer = new Thread(() => Print(Encoding.UTF8.GetBytes(writeReport()))) { Name = "state report", IsBackground = true };
+        printer.Start();
+        printer.Join(MaxReportWaitMs);
+    }
 
     /// <summary>Call it with a failure that stops the node.</summary>
     public void OnFailure(Exception? error)
@@ -120,6 +135,7 @@ internal sealed unsafe class FatalExit
         long start = Stopwatch.GetTimestamp();
         int failedTicks = 0;
         int stopTicks = 0;
+        int quitTicks = 0;
         while (true)
         {
             Thread.Sleep(TickMs);
@@ -136,6 +152,11 @@ internal sealed unsafe class FatalExit
             if (_isStopping && ++stopTicks >= MaxStopTicks)
             {
                 End(_stopLine);
+            }
+
+            if (_isQuitting && ++quitTicks >= MaxQuitTicks)
+            {
+                End(_quitLine);
             }
         }
     }
@@ -156,29 +177,41 @@ internal sealed unsafe class FatalExit
             // Another thread is writing its line.
             Thread.Sleep(TickMs);
         }
-        else if (_write is null)
-        {
-            _error.Write(line);
-        }
         else
         {
-            fixed (byte* bytes = line)
-            {
-                _write(StandardError, bytes, line.Length);
-            }
+            Print(line);
         }
 
         Exit();
     }
 
-    private void Exit()
+    /// <summary>Bypasses the lock of the console, which a log output that hangs may hold.</summary>
+    private void Print(byte[] text)
     {
-        if (_exit is not null)
+        if (_write is null)
         {
-            _exit(ExitCode);
+            _error.Write(text);
+            return;
         }
 
-        Environment.Exit(ExitCode);
+        fixed (byte* bytes = text)
+        {
+            for (nint offset = 0, written = 1; written > 0 && offset < text.Length; offset += written)
+            {
+                written = _write(StandardError, bytes + offset, text.Length - offset);
+            }
+        }
+    }
+
+    private void Exit()
+    {
+        int code = _isQuitting ? StopSignals.QuitCode : 1;
+        if (_exit is not null)
+        {
+            _exit(code);
+        }
+
+        Environment.Exit(code);
     }
 }
 

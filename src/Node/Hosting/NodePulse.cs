@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Reports;
 using WebEtcd.Storage.Checkpoints;
 
 namespace WebEtcd.Node.Hosting;
@@ -40,10 +41,13 @@ internal sealed class NodePulse(NodeRuntime node)
 }
 
 /// <summary>Publishes the <see cref="NodePulse"/> for <c>/livez</c>, and for the calls that must leave a member which applies nothing.</summary>
-internal sealed partial class PulseMonitor(NodeRuntime node, RaftOptions raft, ILogger<PulseMonitor> logger) : BackgroundService
+internal sealed partial class PulseMonitor(NodeRuntime node, RaftOptions raft, StateReport report, ILogger<PulseMonitor> logger) : BackgroundService
 {
     /// <summary>A minute, like <c>WatchdogSec=</c> of the unit. Counting checks leaves out the time in which the process was frozen.</summary>
     public const int MaxMissedChecks = 60;
+
+    /// <summary>Well before the watchdog kills the process.</summary>
+    public const int MissedChecksOfReport = 30;
 
     /// <summary>A member that works misses single checks, for example while one entry waits.</summary>
     private const int MissedChecksOfStall = 3;
@@ -79,6 +83,16 @@ internal sealed partial class PulseMonitor(NodeRuntime node, RaftOptions raft, I
             state.Pulse = pulse;
             Log(pulse, path);
         }
+
+        if (_missedChecks == MissedChecksOfReport)
+        {
+            // One entry for each section, because the Logs page truncates long messages.
+            LogNoProgress(MissedChecksOfReport);
+            foreach (string section in report.ReadSections())
+            {
+                LogSection(section);
+            }
+        }
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -108,6 +122,12 @@ internal sealed partial class PulseMonitor(NodeRuntime node, RaftOptions raft, I
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The disk does not answer for {Path}; this member applies nothing until it does")]
     private partial void LogStalled(string path);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This member has made no progress for {Seconds} s; its state report follows")]
+    private partial void LogNoProgress(int seconds);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Section}")]
+    private partial void LogSection(string section);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "This member has made no progress for a minute, so /livez fails")]
     private partial void LogDead();

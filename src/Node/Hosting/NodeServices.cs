@@ -22,6 +22,7 @@ using WebEtcd.Node.Observation.History;
 using WebEtcd.Node.Observation.Metrics;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Reports;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Browsing;
@@ -315,6 +316,7 @@ internal static partial class NodeServices
             TimeSpan.FromMilliseconds(options.Raft.HeartbeatIntervalMs)));
         services.AddSingleton<ClientConnections>();
         services.AddSingleton<HealthCounts>();
+        services.AddSingleton<StateReport>();
         services.AddSingleton<ServerMetrics>();
         services.AddSingleton(p => new MetricsPage(
         [

@@ -15,6 +15,7 @@ using WebEtcd.Node.Logs;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
+using WebEtcd.Node.Reports;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Memory;
@@ -105,6 +106,7 @@ internal static partial class ServerProgram
         BufferPool.OfProcess.Limit(memory);
         Http2Buffers.Pool = BufferPool.OfProcess;
         var fatalExit = FatalExit.Install(process.Limit);
+        signals.Quitting = () => fatalExit.OnQuit(StateReport.WriteWithoutNode);
         var guard = new HeapGuard(process, heap, fatalExit.OnMemoryFull);
         guard.Start();
         if (process.Limit.Warning is { } tooLittleMemory)
@@ -199,7 +201,7 @@ internal static partial class ServerProgram
             CancellationToken stop = signals.BeginOrderlyStop();
             stop.Register(fatalExit.OnStopping);
             app.Lifetime.ApplicationStopping.Register(fatalExit.OnStopping);
-            return await RunHostAsync(app, options, stop);
+            return await RunHostAsync(app, options, signals, stop);
         }
         catch (Exception error) when (error is StorageException or IOException)
         {
@@ -228,7 +230,7 @@ internal static partial class ServerProgram
 
     /// <summary>Runs the node until a stop is requested, which may happen at any moment of the start.</summary>
     /// <exception cref="LostDataException">The other members reject this member, because it has lost its data.</exception>
-    private static async Task<int> RunHostAsync(WebApplication app, NodeOptions options, CancellationToken stop)
+    private static async Task<int> RunHostAsync(WebApplication app, NodeOptions options, StopSignals signals, CancellationToken stop)
     {
         // Also during the start, which would otherwise extend the unit's timeout for the stop without end.
         using CancellationTokenRegistration reporting = stop.Register(SystemdSocket.OfProcess.ReportStopping);
@@ -256,7 +258,10 @@ internal static partial class ServerProgram
                     IgnoresForeignFiles(app.Logger, foreignFiles.Count, names);
                 }
 
-                node.FailStop.Tripped = app.Services.GetRequiredService<FatalExit>().OnFailure;
+                FatalExit fatalExit = app.Services.GetRequiredService<FatalExit>();
+                StateReport report = app.Services.GetRequiredService<StateReport>();
+                signals.Quitting = () => fatalExit.OnQuit(report.Write);
+                node.FailStop.Tripped = fatalExit.OnFailure;
                 if (options.Join.IsOn)
                 {
                     node.FailStop.Tripped += failure => DamagedProcess.NoteFailure(node.State.Storage, failure);

@@ -33,10 +33,13 @@ internal sealed class StopOrder(IHostApplicationLifetime host, IServiceProvider 
 
     public CancellationToken ApplicationStopped => host.ApplicationStopped;
 
-    /// <summary>Also passes this order to the host's own handler of signals, which would otherwise begin with the fourth step.</summary>
+    /// <summary>
+    /// The host's own handler of signals would begin the stop before SIGQUIT has its report. Only Windows needs that handler, which keeps
+    /// the process alive while its console closes. It gets this order, or it would begin with the fourth step.
+    /// </summary>
     public static void AddTo(IServiceCollection services) => services
         .AddSingleton<StopOrder>()
-        .AddSingleton<IHostLifetime>(static p => new ConsoleLifetime(
+        .AddSingleton<IHostLifetime>(static p => !OperatingSystem.IsWindows() ? new NoSignals() : new ConsoleLifetime(
             p.GetRequiredService<IOptions<ConsoleLifetimeOptions>>(),
             p.GetRequiredService<IHostEnvironment>(),
             p.GetRequiredService<StopOrder>(),

@@ -204,12 +204,4 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
 
     private static Task WriteJsonAsync(HttpContext http, int status, JsonObject body) =>
         PlainText.WriteAsync(http, status, Encoding.UTF8.GetString(JsonText.Of(body)), "application/json");
-
-    /// <summary>Replaces the default lifetime, which handles signals: <see cref="StopSignals"/> does that for the whole process.</summary>
-    private sealed class NoSignals : IHostLifetime
-    {
-        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-    }
 }

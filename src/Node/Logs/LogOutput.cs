@@ -38,6 +38,13 @@ internal sealed class LogOutput : ILogEventSink, IFindingSource, IDisposable
         _queue = LoggerSinkConfiguration.CreateSink(sink => sink.Async(queued => queued.Sink(watched), bufferSize: int.MaxValue, blockWhenFull: false));
     }
 
+    public string Name => _name;
+
+    public long QueuedBytes => Volatile.Read(ref _queuedBytes);
+
+    /// <summary>How long the target has been writing its current line.</summary>
+    public TimeSpan Wait => _waits.Longest.Time;
+
     public void Emit(LogEvent logEvent)
     {
         long bytes = BytesOf(logEvent);
@@ -52,7 +59,7 @@ internal sealed class LogOutput : ILogEventSink, IFindingSource, IDisposable
 
     public IEnumerable<Finding> FindProblems()
     {
-        TimeSpan wait = _waits.Longest.Time;
+        TimeSpan wait = Wait;
         if (wait >= OpenWaits.HangTime)
         {
             yield return new Finding(

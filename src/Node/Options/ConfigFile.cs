@@ -182,10 +182,10 @@ internal static class DocumentOptions
 
     /// <summary>
     /// Some options without effect are sections in etcd's file, such as socket-options. Such a section counts as an unsupported value.
-    /// Returns null for a section in place of any other option.
+    /// The same holds for the tracing flags, whose mistakes never prevent a start. Returns null for a section in place of any other option.
     /// </summary>
     private static string? TextOf(DocumentValue value, string flag) =>
-        value.Text ?? (FixedFlags.Flags.Any(fixedFlag => fixedFlag.Name == flag) ? "{...}" : null);
+        value.Text ?? (FixedFlags.Flags.Any(fixedFlag => fixedFlag.Name == flag) || TracingFlags.Has(flag) ? "{...}" : null);
 
     private static string ToNanoseconds(string number) => FlagText.ParseNumber(number) is var ns && ns == 0 ? "0" : $"{ns}ns";
 }

@@ -9,9 +9,10 @@ internal static class FixedFlags
     private const string OnlyWithData = "Discovery is not supported. A member with data does not need it, and one without data does not start.";
     private const string NoProxy = "There is no proxy mode, so it has no effect.";
     private const string NoV2 = "There is no v2 API, so it has no effect.";
-    private const string NoTracing = "Distributed tracing is not supported, so it has no effect.";
     private const string NoRotation = "Log rotation is left to the system (logrotate, journald, the container's runtime), so it has no effect.";
     private const string NoBolt = "There is no bbolt database here, so it has no effect.";
+    private const string NoPprof =
+        "There is no /debug/pprof, so it has no effect. See 'A node is slow or hangs' in docs/troubleshooting.md for perf and gdb.";
 
     private static readonly string[] EmptyValue = [""];
     private static readonly string[] OffValue = ["false"];
@@ -30,12 +31,10 @@ internal static class FixedFlags
         .. IgnoreOthers(NoV2, EmptyValue, "v2-deprecation"),
         .. RejectOthers("There is no proxy mode.", ["off"], "proxy"),
         .. IgnoreOthers(NoProxy, ["", "0", "1000", "5000", "30000"], "proxy-failure-wait", "proxy-refresh-interval", "proxy-dial-timeout", "proxy-write-timeout", "proxy-read-timeout"),
-        .. IgnoreOthers("There is no /debug/pprof, so it has no effect. Use dotnet-trace and dotnet-counters.", OffValue, "enable-pprof"),
+        .. IgnoreOthers(NoPprof, OffValue, "enable-pprof"),
         .. IgnoreOthers(NoRotation, OffValue, "enable-log-rotation"),
         .. IgnoreOthers(NoRotation, EmptyValue, "log-rotation-config-json"),
         .. RejectOthers("The logger cannot be chosen.", ["zap"], "logger"),
-        .. IgnoreOthers(NoTracing, OffValue, "enable-distributed-tracing", "experimental-enable-distributed-tracing"),
-        .. IgnoreOthers(NoTracing, EmptyValue, WithExperimentalNames("distributed-tracing-address", "distributed-tracing-service-name", "distributed-tracing-instance-id", "distributed-tracing-sampling-rate")),
         .. IgnoreOthers("Clients may ping at any rate short of a flood, so it has no effect.", ["5s"], "grpc-keepalive-min-time"),
         .. IgnoreOthers("The timeouts between members cannot be set, so it has no effect.", ["5s"], "raft-read-timeout", "raft-write-timeout"),
         .. IgnoreOthers("Socket options cannot be set, so it has no effect.", OffValue, "socket-reuse-port", "socket-reuse-address"),

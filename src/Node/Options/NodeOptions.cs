@@ -31,6 +31,7 @@ internal sealed class NodeOptions
     public DashboardOptions Dashboard { get; } = new();
     public ProxyOptions Proxy { get; } = new();
     public FollowOptions Follow { get; } = new();
+    public TracingOptions Tracing { get; } = new();
     internal IReadOnlyList<EffectiveOption> Values { get; set; } = [];
 
     /// <summary>The path that --config-file names; null without it.</summary>

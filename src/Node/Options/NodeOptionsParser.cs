@@ -53,6 +53,7 @@ internal static class NodeOptionsParser
         unknown.ReportBackupKeyTypos(options.Backups);
         CheckFixedFlags(sources, options.Cluster, errors, warnings);
         NodeOptionsDefaults.Complete(options, setFlags, effective);
+        TracingFlags.Complete(options.Tracing, env, effective, warnings);
         if (errors.Count == 0)
         {
             string[] doubts =

@@ -22,7 +22,7 @@ internal static class ServerFlags
     [
         .. Member(), .. Cluster(), .. JoinFlags.All(), .. Raft(), .. Storage(), .. BackupFlags.All(), .. Limits(),
         .. Logging(), .. AuditFlags.All(), .. Security(), .. TlsSecretFlags.All(), .. TlsFlags.All(), .. Monitoring(), .. Dashboard(),
-        .. ProxyFlags.All(), .. FollowFlags.All(),
+        .. ProxyFlags.All(), .. FollowFlags.All(), .. TracingFlags.All(),
     ];
 
     private static IEnumerable<Flag> Member()

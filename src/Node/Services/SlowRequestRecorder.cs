@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Apply;
@@ -34,10 +35,15 @@ internal sealed class SlowRequestRecorder(
         return [.. Writes.All().Concat(Reads.All()).Where(request => request.At >= since)];
     }
 
-    /// <summary>Call when the caller of a proposal continues with the result.</summary>
+    /// <summary>Call when the caller of a proposal continues with the result. A sampled request gets the same steps in its span.</summary>
     public void OnWriteEnded(Proposal proposal, ApplyResult result)
     {
         long endTimestamp = Stopwatch.GetTimestamp();
+        if (WriteSteps.CurrentSpan is { } span)
+        {
+            WriteSteps.AddTo(span, trace.Describe(proposal, endTimestamp));
+        }
+
         if (Writes.IsSlow(proposal.ArrivedAt, endTimestamp))
         {
             QueueWrite(proposal, result, endTimestamp);

@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace WebEtcd.Shared.Foundation;
 
 /// <summary>
@@ -10,7 +12,7 @@ public sealed class OpenWaits(TimeProvider time)
     public static readonly TimeSpan HangTime = TimeSpan.FromSeconds(10);
 
     private readonly Lock _gate = new();
-    private readonly List<(long Since, string Target)> _oldestFirst = [];
+    private readonly List<(long Since, string Target, string Operation)> _oldestFirst = [];
 
     /// <summary>The oldest call; a time of zero and an empty target if no call is open.</summary>
     public (TimeSpan Time, string Target) Longest
@@ -26,30 +28,39 @@ public sealed class OpenWaits(TimeProvider time)
 
     public bool IsHanging => Longest.Time >= HangTime;
 
+    /// <summary>All open calls, oldest first.</summary>
+    public IReadOnlyList<(TimeSpan Time, string Target, string Operation)> List()
+    {
+        lock (_gate)
+        {
+            return [.. _oldestFirst.Select(call => (time.GetElapsedTime(call.Since), call.Target, call.Operation))];
+        }
+    }
+
     /// <summary>Dispose the result when the call has returned.</summary>
     /// <param name="target">The file of the call, if there are several.</param>
-    public OpenWait Begin(string target = "")
+    public OpenWait Begin(string target = "", [CallerMemberName] string operation = "")
     {
         long since = time.GetTimestamp();
         lock (_gate)
         {
-            _oldestFirst.Add((since, target));
+            _oldestFirst.Add((since, target, operation));
         }
 
-        return new OpenWait(this, since, target);
+        return new OpenWait(this, since, target, operation);
     }
 
-    internal void End(long since, string target)
+    internal void End(long since, string target, string operation)
     {
         lock (_gate)
         {
-            _oldestFirst.Remove((since, target));
+            _oldestFirst.Remove((since, target, operation));
         }
     }
 }
 
 /// <summary>A call in <see cref="OpenWaits"/>.</summary>
-public readonly struct OpenWait(OpenWaits waits, long since, string target) : IDisposable
+public readonly struct OpenWait(OpenWaits waits, long since, string target, string operation) : IDisposable
 {
-    public void Dispose() => waits.End(since, target);
+    public void Dispose() => waits.End(since, target, operation);
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Consensus;
@@ -7,6 +8,7 @@ using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Reports;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Monitors;
@@ -121,6 +123,26 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
             monitor.Check();
             Assert.Equal(Pulse.Working, State.Pulse);
         }
+    }
+
+    [Fact]
+    public async Task A_long_stall_logs_one_state_report_that_names_the_disk_operation()
+    {
+        await StartAsync();
+        using CapturedLogs logs = new();
+        using ILoggerFactory loggers = LoggerFactory.Create(logging => logging.AddProvider(logs));
+        using PulseMonitor monitor = CreateMonitor(loggers.CreateLogger<PulseMonitor>());
+        await HangWriteAsync(Data);
+        for (int check = 0; check < PulseMonitor.MissedChecksOfReport - 1; check++)
+        {
+            monitor.Check();
+        }
+
+        Assert.DoesNotContain(logs.Lines, line => line.Text.Contains("State report", StringComparison.Ordinal));
+        await CheckUntilAsync(monitor, Pulse.Dead);
+
+        string section = Assert.Single(logs.Lines, line => line.Text.StartsWith("Pending disk", StringComparison.Ordinal)).Text;
+        Assert.Matches(@"(Write|Sync)\w* .*wal.*, for \d", section);
     }
 
     [Fact]
@@ -240,7 +262,8 @@ public sealed class HangingDataDiskTests : IAsyncDisposable
         await Patience.UntilAsync(() => State.UnsyncedEntries > 0 && !_disk.AwaitedPaths.IsEmpty);
     }
 
-    private PulseMonitor CreateMonitor() => new(_node.Runtime, _node.Get<RaftOptions>(), NullLogger<PulseMonitor>.Instance);
+    private PulseMonitor CreateMonitor(ILogger<PulseMonitor>? logger = null) =>
+        new(_node.Runtime, _node.Get<RaftOptions>(), _node.Get<StateReport>(), logger ?? NullLogger<PulseMonitor>.Instance);
 
     private Task CheckUntilAsync(PulseMonitor monitor, Pulse pulse) => Patience.UntilAsync(() =>
     {

@@ -80,7 +80,8 @@ public sealed class DoctorTests : ClusterTest
             return run.ExitCode == 0;
         });
         using ZipArchive zip = await ZipFile.OpenReadAsync(file, TestContext.Current.CancellationToken);
-        Assert.Equal(["findings.json", "cluster.json", "settings.json", "log.txt", "metrics.txt"], zip.Entries.Select(entry => entry.FullName));
+        Assert.Equal(
+            ["findings.json", "cluster.json", "settings.json", "log.txt", "metrics.txt", "state.txt"], zip.Entries.Select(entry => entry.FullName));
         foreach (ZipArchiveEntry entry in zip.Entries)
         {
             using StreamReader text = new(await entry.OpenAsync(TestContext.Current.CancellationToken));

@@ -1,16 +1,19 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Grpc;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Gateway;
 
 /// <summary>
 /// Counts gateway calls as calls of the corresponding gRPC method. etcd's gateway is a gRPC client of its own server, so existing dashboards and alerts look
-/// for gateway calls in the gRPC metrics.
+/// for gateway calls in the gRPC metrics and spans.
 /// </summary>
-internal sealed class GatewayCounter(GrpcMethod method, ClientVersions clients)
+internal sealed class GatewayCounter(GrpcMethod method, ClientVersions clients, RequestSpans? spans)
 {
+    public Activity? StartSpan(HttpContext http) => method.StartSpan(spans, http);
+
     public CountedCall Begin()
     {
         method.Statistics.OnStarted();

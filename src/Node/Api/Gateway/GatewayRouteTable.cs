@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -34,9 +35,12 @@ internal sealed class GatewayRouteTable
         AddElection(services.GetRequiredService<IElectionService>());
         if (services.GetService<GrpcMethodTable>() is { } methods)
         {
+            RequestSpans? spans = services.GetService<RequestSpans>();
             foreach (GatewayRoute route in _routes)
             {
-                route.Counter = methods.Find(route.Request.ClrType, route.HasResponseStream) is { } method ? new GatewayCounter(method, methods.Clients) : null;
+                route.Counter = methods.Find(route.Request.ClrType, route.HasResponseStream) is { } method
+                    ? new GatewayCounter(method, methods.Clients, spans)
+                    : null;
             }
         }
 

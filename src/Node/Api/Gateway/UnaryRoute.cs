@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -26,6 +28,8 @@ internal class UnaryRoute<TRequest, TResponse>(
     {
         GatewayCall? gatewayCall = null;
         CountedCall? countedCall = null;
+        using Activity? span = Counter?.StartSpan(http);
+        StatusCode code = StatusCode.Canceled;
         try
         {
             gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping: Stopping);
@@ -34,11 +38,13 @@ internal class UnaryRoute<TRequest, TResponse>(
             countedCall?.CountReceived(request);
             await LeaderRequirement.CheckAsync(gatewayCall.Context, http);
             await RespondAsync(http, request, gatewayCall.Context, countedCall);
+            code = StatusCode.Ok;
         }
         catch (Exception e) when (!http.Response.HasStarted)
         {
             EtcdError? error = GatewayFailure.Of(e, http, gatewayCall, logger);
-            countedCall?.End(error?.Code ?? StatusCode.Canceled);
+            code = error?.Code ?? StatusCode.Canceled;
+            countedCall?.End(code);
             if (error is not null)
             {
                 await GatewayResponse.WriteErrorAsync(http, error);
@@ -56,6 +62,7 @@ internal class UnaryRoute<TRequest, TResponse>(
         finally
         {
             countedCall?.End(StatusCode.Ok);
+            RequestSpans.SetRpcResult(span, code);
             gatewayCall?.Dispose();
         }
     }

@@ -3,6 +3,7 @@ using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -50,6 +51,7 @@ public static class GrpcApiExtensions
         CreateLogger(provider),
         provider.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping)
     {
+        Spans = provider.GetService<RequestSpans>(),
         SlowCalls = provider.GetRequiredService<SlowCallLog>(),
         Node = provider.GetService<INodeHealth>(),
         HealthOnly = provider.GetService<HealthOnlyConnections>(),

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 
@@ -23,6 +24,11 @@ internal abstract class GrpcMethod(string service, string name, GrpcMethodKind k
     public GrpcMethodStatistics Statistics { get; } = new();
 
     public abstract Type RequestType { get; }
+
+    /// <summary>Streams and health probes get no span.</summary>
+    /// <param name="spans">Null while tracing is off.</param>
+    public Activity? StartSpan(RequestSpans? spans, HttpContext http) =>
+        spans is null || Kind != GrpcMethodKind.Unary || Service == HealthBinding.Name ? null : spans.StartRpc(Service, Name, http.Request.Headers);
 
     /// <summary>Handles one call. Throws if the call fails.</summary>
     public abstract ValueTask HandleAsync(GrpcCall call);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Globalization;
 using Microsoft.AspNetCore.Http.Features;
 using WebEtcd.Http2;
@@ -6,6 +7,7 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Grpc;
@@ -21,6 +23,9 @@ internal sealed class GrpcMiddleware(
 
     /// <summary>Null to log no slow calls.</summary>
     public SlowCallLog? SlowCalls { get; init; }
+
+    /// <summary>Null while tracing is off.</summary>
+    public RequestSpans? Spans { get; init; }
 
     /// <summary>Null to refuse no call for the lack of a leader.</summary>
     public INodeHealth? Node { get; init; }
@@ -113,6 +118,7 @@ internal sealed class GrpcMiddleware(
         using AdmittedCall admitted = admission;
         method.Statistics.OnStarted();
         table.Clients.Count(http.Request.Headers[ClientVersions.Header], method.Kind);
+        using Activity? span = method.StartSpan(Spans, http);
         using var call = new GrpcCall(http, method, timeout, options, stopping);
         EtcdError? failure = null;
         try
@@ -131,6 +137,7 @@ internal sealed class GrpcMiddleware(
         }
 
         call.Finish(failure);
+        RequestSpans.SetRpcResult(span, failure?.Code ?? StatusCode.Ok);
         if (method.Kind == GrpcMethodKind.Unary && _slowCallTime > TimeSpan.Zero && call.Elapsed is var duration && duration > _slowCallTime)
         {
             SlowCalls?.Add(call.Path, call.Context.Peer, duration);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http.Features;
 using WebEtcd.Node.Api.Gateway;
@@ -5,6 +6,7 @@ using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
@@ -15,24 +17,29 @@ namespace WebEtcd.Node.Api.Rest;
 /// </summary>
 /// <param name="node">Null in a host without a cluster.</param>
 /// <param name="callers">Null in a host without users.</param>
+/// <param name="spans">Null while tracing is off.</param>
 internal sealed class CallFilter(
     NameHints hints,
     IHostApplicationLifetime lifetime,
     ILogger<CallFilter> logger,
     INodeHealth? node = null,
-    ICallerService? callers = null)
+    ICallerService? callers = null,
+    RequestSpans? spans = null)
 {
     public void AddTo(IEndpointConventionBuilder routes) => routes.Finally(endpoint =>
     {
         RequestDelegate handler = endpoint.RequestDelegate!;
         var rules = RouteRules.Of(endpoint.Metadata);
-        endpoint.RequestDelegate = http => InvokeAsync(http, handler, rules);
+        string route = ((RouteEndpointBuilder)endpoint).RoutePattern.RawText!;
+        endpoint.RequestDelegate = http => InvokeAsync(http, handler, rules, route);
     });
 
-    private async Task InvokeAsync(HttpContext http, RequestDelegate handler, RouteRules rules)
+    private async Task InvokeAsync(HttpContext http, RequestDelegate handler, RouteRules rules, string route)
     {
         GatewayCall? gatewayCall = null;
         RestCall? call = null;
+        using Activity? span = spans?.StartRest(route, http.Request);
+        string? problemCode = RequestSpans.Aborted;
         try
         {
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
@@ -58,11 +65,13 @@ internal sealed class CallFilter(
 
             http.Features.Set(call);
             await handler(http);
+            problemCode = null;
         }
         catch (Exception e) when (!http.Response.HasStarted)
         {
             if (ProblemOf(e, http, gatewayCall) is { } problem)
             {
+                problemCode = problem.Code;
                 Problem explained = call is null ? problem : await hints.ExplainAsync(problem, call, rules.SuggestsKeys);
                 await ProblemResponse.WriteAsync(http, explained);
             }
@@ -73,6 +82,7 @@ internal sealed class CallFilter(
         }
         finally
         {
+            RequestSpans.SetRestResult(span, http.Response, problemCode);
             gatewayCall?.Dispose();
         }
     }

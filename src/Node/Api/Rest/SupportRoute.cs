@@ -7,6 +7,7 @@ using System.Text.Json.Serialization;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Metrics;
+using WebEtcd.Node.Reports;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
@@ -22,6 +23,7 @@ internal sealed class SupportRoute(
     INodeSettingsService settings,
     INodeLogService log,
     MetricsPage metrics,
+    StateReport state,
     TimeProvider time) : IRestRoutes
 {
     private const int MaxLogLines = 1000;
@@ -31,7 +33,7 @@ internal sealed class SupportRoute(
             .WithHead()
             .WithName("getSupportFile")
             .WithSummary("Returns a support bundle as a zip file.")
-            .WithDescription("It has findings, cluster, settings, log and metrics, but no keys, values or secrets.")
+            .WithDescription("It has findings, cluster, settings, log, metrics and a state report, but no keys, values or secrets.")
             .WithResponse("The file.", [RestContent.File("application/zip")]);
 
     private async Task HandleAsync(RestCall call)
@@ -55,6 +57,7 @@ internal sealed class SupportRoute(
                 metrics.Write(text);
                 text.Complete();
             });
+            Add(zip, "state.txt", stream => stream.Write(Encoding.UTF8.GetBytes(state.Write())));
         }
 
         await SendAsync(call.Http, file);

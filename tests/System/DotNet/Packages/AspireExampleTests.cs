@@ -47,6 +47,9 @@ public sealed class AspireExampleTests
             await etcd.PutAsync("a", "1");
             Assert.Equal("1", await etcd.GetTextAsync("a"));
             Assert.True(Directory.Exists(directory["App/obj/etcd.webetcd"]));
+            string[] variables = await File.ReadAllLinesAsync(directory["variables"]);
+            Assert.Contains("ETCD_ENABLE_DISTRIBUTED_TRACING=true", variables);
+            Assert.Contains(variables, variable => variable.StartsWith("OTEL_EXPORTER_OTLP_ENDPOINT=http", StringComparison.Ordinal));
         }
         finally
         {
@@ -91,7 +94,8 @@ public sealed class AspireExampleTests
 
         // The command that a user has installed.
         string command = directory["commands/webetcd"];
-        await File.WriteAllTextAsync(command, $"#!/bin/sh\nexec dotnet '{Path.Combine(AppContext.BaseDirectory, "webetcd.dll")}' \"$@\"\n");
+        string record = $"env | grep -e ^ETCD_ -e ^OTEL_ >'{directory["variables"]}'";
+        await File.WriteAllTextAsync(command, $"#!/bin/sh\n{record}\nexec dotnet '{Path.Combine(AppContext.BaseDirectory, "webetcd.dll")}' \"$@\"\n");
         await CommandRun.OfAsync("chmod", ["+x", command]);
     }
 }
