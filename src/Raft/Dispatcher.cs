@@ -31,15 +31,14 @@ internal sealed class Dispatcher(
     /// <summary>Rules 1 and 20. Returns null if the message counts.</summary>
     private RaftResult? ResultIfIgnored(Message message) => message switch
     {
-        _ when !MessageRules.IsBetweenMembers(message.Type) => RaftResult.StepLocalMessage,
-        _ when !MessageCheck.IsValid(message) => RaftResult.InvalidMessage,
+        _ when !MessageRules.IsBetweenMembers(message.Type) || !MessageCheck.IsValid(message) => RaftResult.InvalidMessage,
         _ when member.IsDetached => RaftResult.Ok,
         _ when MessageRules.IsResponse(message.Type) && !member.Roster.Contains(message.From) =>
             RaftResult.StepPeerNotFound,
         _ => null,
     };
 
-    /// <summary>Rule 2.</summary>
+    /// <summary>Rule 2. The answer carries this term, so that a member whose term has run ahead can rejoin.</summary>
     private void AnswerOutdated(Message message)
     {
         switch (message.Type)

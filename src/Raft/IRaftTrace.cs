@@ -173,4 +173,7 @@ public enum RaftTraceReason
 
     /// <summary>The owner has detached the member, because its history is not part of its leader's.</summary>
     Diverged,
+
+    /// <summary>The owner has made the leader resign.</summary>
+    Resigned,
 }

@@ -43,9 +43,10 @@ internal sealed class LocalMember(RaftConfig config, MemberLog log, ElectionCloc
     /// <summary>Becomes a follower without a leader, in the same term.</summary>
     public void StepDown(RaftTraceReason reason) => Follow(Term, leader: 0, reason);
 
-    /// <summary>Rules 4, 8 and 13.</summary>
+    /// <summary>Rules 4, 8 and 13. The term has its leader, so a campaign in it cannot win.</summary>
     public void HearFrom(ulong leader)
     {
+        clock.RestartCampaignDelay();
         if (Ballot is not null)
         {
             Follow(Term, leader, RaftTraceReason.HeardLeader, leader);
@@ -96,7 +97,7 @@ internal sealed class LocalMember(RaftConfig config, MemberLog log, ElectionCloc
         Leadership.Begin();
     }
 
-    /// <summary>Rule 32.</summary>
+    /// <summary>Rule 32. A leader counts itself in each quorum, so it must be a voter.</summary>
     public void Reconfigure(Roster roster)
     {
         Roster = roster;
@@ -108,7 +109,7 @@ internal sealed class LocalMember(RaftConfig config, MemberLog log, ElectionCloc
         Leadership?.Reconfigure(roster);
     }
 
-    /// <summary>Rule 20.</summary>
+    /// <summary>Rule 20. The log may hold the only copy of acknowledged writes, so no leader may replace it.</summary>
     public void Detach()
     {
         IsDetached = true;
@@ -125,6 +126,11 @@ internal sealed class LocalMember(RaftConfig config, MemberLog log, ElectionCloc
     /// <summary>Only a new term clears the vote (rule 4). Each new role draws a timeout (rule 8).</summary>
     private void LeaveRole(ulong term, ulong leader)
     {
+        if (Leadership is not null)
+        {
+            clock.RestartCampaignDelay();
+        }
+
         Vote = term == Term ? Vote : 0;
         Term = term;
         Leader = leader;

@@ -3,6 +3,9 @@ namespace WebEtcd.Raft;
 /// <summary>Settings of a <see cref="RaftNode"/>. Times are in ticks; the owner decides how long a tick is.</summary>
 public sealed class RaftConfig
 {
+    public const ulong DefaultSizePerMessage = 1 << 20;
+    public const ulong DefaultRepeatedProbeBytes = 64 << 10;
+
     /// <summary>Id of this member; not 0.</summary>
     public required ulong Id { get; init; }
 
@@ -31,13 +34,16 @@ public sealed class RaftConfig
     public int HeartbeatTicks { get; init; } = 1;
 
     /// <summary>Maximum bytes of entries in one append message. The first entry may exceed it.</summary>
-    public ulong MaxSizePerMessage { get; init; } = 1024 * 1024;
+    public ulong MaxSizePerMessage { get; init; } = DefaultSizePerMessage;
+
+    /// <summary>A larger probe is repeated without its entries. On a slow link, its copies would queue up behind the first one.</summary>
+    public ulong MaxRepeatedProbeBytes { get; init; } = DefaultRepeatedProbeBytes;
 
     /// <summary>Maximum bytes of committed entries in one <see cref="Ready"/>; 0 means <see cref="MaxSizePerMessage"/>.</summary>
     public ulong MaxCommittedSizePerReady { get; init; }
 
     /// <summary>Maximum bytes of proposals that are not applied yet; further proposals are dropped. 0 means no limit.</summary>
-    public ulong MaxUncommittedSize { get; init; }
+    public ulong MaxUnappliedBytes { get; init; }
 
     /// <summary>Maximum number of unanswered append messages to one follower.</summary>
     public int MaxInflightMessages { get; init; } = 512;

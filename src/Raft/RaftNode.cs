@@ -6,18 +6,16 @@ public enum RaftResult
     Ok = 0,
 
     /// <summary>
-    /// The proposal was not accepted: no leader, a leadership transfer, or too many uncommitted bytes.
+    /// The proposal was not accepted: no leader, a leadership transfer, or too many unapplied bytes.
     /// </summary>
     ProposalDropped,
-
-    /// <summary>The type of the message is not one that members send to each other.</summary>
-    StepLocalMessage,
 
     /// <summary>A response came from a member that is not in the configuration.</summary>
     StepPeerNotFound,
 
     /// <summary>
-    /// The message is invalid: it has no term or no sender, or its entries are not consecutive. It was ignored.
+    /// The message is invalid: its type is unknown, it has no term or no sender, or its entries are not consecutive.
+    /// It was ignored.
     /// </summary>
     InvalidMessage,
 
@@ -112,10 +110,25 @@ public sealed class RaftNode
         }
     }
 
-    public RaftResult Campaign()
+    public void Campaign() => _elections.Campaign(RaftTraceReason.Requested);
+
+    /// <summary>Makes a leader a follower in its term, without naming a successor. Does nothing in other roles.</summary>
+    public void Resign()
     {
-        _elections.Campaign(RaftTraceReason.Requested);
-        return RaftResult.Ok;
+        if (_member.Leadership is not null)
+        {
+            _member.StepDown(RaftTraceReason.Resigned);
+        }
+    }
+
+    /// <summary>
+    /// From now on, the election timer starts a campaign only after this many ticks without a leader; 0 ends that.
+    /// The member still votes, and campaigns at once for a transfer.
+    /// </summary>
+    public void DelayCampaigns(int ticks)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(ticks);
+        _clock.DelayCampaigns(ticks);
     }
 
     /// <summary>Proposes requests as consecutive entries: either all requests are appended, or none.</summary>
@@ -170,7 +183,7 @@ public sealed class RaftNode
 
     /// <summary>
     /// Reports that the last <see cref="Ready"/> is queued for the disk, and that its committed entries are applied.
-    /// Until the disk has it, the owner must hold back acknowledgements, votes and requests for votes.
+    /// Until the disk has it, the owner must hold back its <see cref="Raft.Ready.MessagesAfterSync"/>.
     /// </summary>
     /// <param name="ownMessages">
     /// Gets this member's own acknowledgements and votes. Pass them to <see cref="Step"/> after the sync.

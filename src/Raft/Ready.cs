@@ -20,13 +20,13 @@ public readonly record struct ReadState(ulong Index, ReadOnlyMemory<byte> Reques
 
 /// <summary>
 /// Work that a <see cref="RaftNode"/> hands to its owner, to be done in this order: store <see cref="Snapshot"/>,
-/// <see cref="Entries"/> and <see cref="HardState"/>; send <see cref="Messages"/>; apply
+/// <see cref="Entries"/> and <see cref="HardState"/>; send <see cref="ImmediateMessages"/>; apply
 /// <see cref="CommittedEntries"/>; advance.
 /// </summary>
 /// <remarks>
 /// "Store" means to queue for the disk; <see cref="RaftConfig.Log"/> already has the snapshot and the entries.
-/// The owner applies at once, because committed entries are on the disks of a quorum. Only requests for votes and the
-/// messages after <see cref="MessagesBeforeStorage"/> wait, until this Ready and all earlier ones are synced.
+/// The owner applies at once, because committed entries are on the disks of a quorum. Only
+/// <see cref="MessagesAfterSync"/> wait for this member's disk.
 /// </remarks>
 public sealed class Ready
 {
@@ -39,7 +39,7 @@ public sealed class Ready
     public IReadOnlyList<ReadState> ReadStates { get; init; } = [];
 
     /// <summary>
-    /// Entries to store before the messages are sent. The first entry may replace a stored entry: then truncate the
+    /// Entries to store. The first entry may replace a stored entry: then truncate the
     /// stored log before that index.
     /// </summary>
     public IReadOnlyList<Entry> Entries { get; init; } = [];
@@ -50,14 +50,14 @@ public sealed class Ready
     /// <summary>Entries to apply, in order. Each entry is handed out once, without gaps.</summary>
     public IReadOnlyList<Entry> CommittedEntries { get; init; } = [];
 
-    public IReadOnlyList<Message> Messages { get; init; } = [];
-
     /// <summary>
-    /// How many of the first <see cref="Messages"/> may be sent before this Ready is stored, because they do not
-    /// acknowledge its content. They include a leader's appends, so that followers write at the same time as the
-    /// leader.
+    /// The messages that may leave before this Ready is stored. They include a leader's appends, so that followers
+    /// write at the same time as the leader.
     /// </summary>
-    public int MessagesBeforeStorage { get; init; }
+    public IReadOnlyList<Message> ImmediateMessages { get; init; } = [];
+
+    /// <summary>The messages that may leave only when this Ready and all earlier ones are synced.</summary>
+    public IReadOnlyList<Message> MessagesAfterSync { get; init; } = [];
 
     /// <summary>
     /// True when entries, term or vote have changed. Raft stays safe if a crash loses a new commit index alone.

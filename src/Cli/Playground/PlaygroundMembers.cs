@@ -193,7 +193,7 @@ internal sealed class PlaygroundMembers(
             bool isUnhealthy = problem?.Contains(EtcdErrors.Unhealthy.Message, StringComparison.Ordinal) == true;
             if ((voter is not null && !isUnhealthy) || time.GetElapsedTime(startedAt) >= ChangeTimeout)
             {
-                return (answer, isUnhealthy ? "the cluster refuses this change while a voter is away" : problem);
+                return (answer, isUnhealthy ? "the cluster refuses this change while a voter is away or behind" : problem);
             }
 
             await Task.Delay(RetryInterval, time);

@@ -24,6 +24,7 @@ internal sealed class ConsensusState
     private ulong _transferTerm;
     private int _role;
     private bool _isDiverged;
+    private bool _isRemoved;
     private volatile Pulse _pulse;
     private volatile TraceRecording? _trace;
     private volatile SlowLeaderView? _slowLeader;
@@ -107,6 +108,12 @@ internal sealed class ConsensusState
 
     /// <summary>Set by <see cref="Divergence"/>, on any thread, and never reset.</summary>
     public bool IsDiverged { get => Volatile.Read(ref _isDiverged); set => Volatile.Write(ref _isDiverged, value); }
+
+    /// <summary>Whether this member has learned that it was removed from the cluster. Any thread may set it.</summary>
+    public bool IsRemoved { get => Volatile.Read(ref _isRemoved); set => Volatile.Write(ref _isRemoved, value); }
+
+    /// <summary>Counts the requests that were refused because too many committed entries waited to be applied. Any thread.</summary>
+    public Counter BacklogRefusals { get; } = new();
 
     /// <summary>A member that has diverged shows its data only to pages, which say that it has no leader.</summary>
     /// <exception cref="EtcdException">This member has diverged, and the caller is no page.</exception>

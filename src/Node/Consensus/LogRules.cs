@@ -38,12 +38,8 @@ internal class LogRules
     /// <summary>How long a new commit index waits for the sync of a later batch, before it gets a sync of its own.</summary>
     public const long MaxCommitDelayMs = 1000;
 
-    /// <summary>
-    /// Whether a message waits until the log is durable as it is now. A request for a vote names the term and the end of the log.
-    /// If the candidate lost either in a crash, the votes could elect it twice in one term, or with a shorter log.
-    /// </summary>
-    /// <param name="isPromise">Whether the message is an acknowledgement or a vote, also one for this member itself.</param>
-    public virtual bool Holds(Message message, bool isPromise) => isPromise || message.Type is MessageType.Vote or MessageType.PreVote;
+    /// <summary>Whether a message that Raft has marked as a promise waits until the log is durable as it is now.</summary>
+    public virtual bool Holds(Message promise) => true;
 
     /// <summary>Whether the member waits before it sends or applies anything of a <see cref="Ready"/>.</summary>
     /// <param name="previous">The hard state before it.</param>

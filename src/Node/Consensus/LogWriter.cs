@@ -76,11 +76,11 @@ internal sealed class LogWriter(
         }
     }
 
-    /// <summary>Keeps a message until all batches so far are durable, if the rules say so.</summary>
+    /// <summary>Keeps a promise until all batches so far are durable.</summary>
     /// <returns>False if the message may be delivered now.</returns>
-    public bool TryHold(Message message, bool isPromise)
+    public bool TryHold(Message message)
     {
-        if (_unsynced.Count == 0 || !rules.Holds(message, isPromise))
+        if (_unsynced.Count == 0 || !rules.Holds(message))
         {
             return false;
         }

@@ -122,22 +122,16 @@ internal sealed class RaftLoop
         ProposeLeaseDecisions(work.Proposals);
         if (_heldMessages.Count > 0 && !_node.IsTransferringLeadership)
         {
-            _heldMessages.ForEach(ProcessMessage);
+            // One of them may start the next transfer.
+            Message[] held = [.. _heldMessages];
             _heldMessages.Clear();
+            Array.ForEach(held, ProcessOrHold);
         }
 
         // Handle messages first: they may announce a new leader, and the proposals must be sent to that leader.
         foreach (Message message in work.Messages)
         {
-            if (message.Type == MessageType.Propose && _node.IsTransferringLeadership)
-            {
-                // Raft drops proposals during a transfer of leadership. If the transfer fails, no new term begins, so the sender would not repeat the proposal.
-                _heldMessages.Add(message);
-            }
-            else
-            {
-                ProcessMessage(message);
-            }
+            ProcessOrHold(message);
         }
 
         ProposeOrWait(work.Proposals);
@@ -153,6 +147,19 @@ internal sealed class RaftLoop
         }
     }
 
+    private void ProcessOrHold(Message message)
+    {
+        if (message.Type == MessageType.Propose && _node.IsTransferringLeadership)
+        {
+            // Raft drops proposals during a transfer of leadership. If the transfer fails, no new term begins, so the sender would not repeat the proposal.
+            _heldMessages.Add(message);
+        }
+        else
+        {
+            ProcessMessage(message);
+        }
+    }
+
     private void ProcessMessage(Message message)
     {
         // The command that detaches Raft comes after the messages of the same work.
@@ -163,6 +170,13 @@ internal sealed class RaftLoop
 
         if (message.Type == MessageType.Propose && _node.SoftState.Role == RaftRole.Leader)
         {
+            if (LeaderRemoval.FindSuccessor(message, _node) is { } successor)
+            {
+                // The sender is of an earlier release, or has not applied the last change. It repeats its proposal in the next term.
+                _node.TransferLeader(successor);
+                return;
+            }
+
             EntryOrigin.SetTime(message.Entries, WallClockMs());
             _commitMessages.FlushSoon(message.From);
         }
@@ -266,6 +280,10 @@ internal sealed class RaftLoop
                 // Raft would replace the change with an empty entry, and the caller would never get a response.
                 _waitingProposals.Add([proposal], EtcdErrors.Timeout);
             }
+            else if (LeaderRemoval.FindSuccessor(change, leader, _node.Membership.Voters) is not null)
+            {
+                _processor.Reject(proposal, LeaderRemoval.NeedsHandover);
+            }
             else if (_node.ProposeConfChange(change) == RaftResult.Ok)
             {
                 proposal.Term = term;
@@ -296,9 +314,10 @@ internal sealed class RaftLoop
         _nextTickMs += dueTicks * _tickMs;
         for (long i = 0; i < Math.Min(dueTicks, MaxTicksAtOnce); i++)
         {
-            _resignation.Tick(_node);
+            _node.Tick();
         }
 
+        _resignation.OnTick(_node);
         _waitingProposals.Prune();
         _onTick(dueTicks);
     }

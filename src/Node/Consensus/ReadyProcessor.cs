@@ -148,11 +148,12 @@ internal sealed class ReadyProcessor(
 
     private void SendOrHold(Ready ready)
     {
-        for (int i = 0; i < ready.Messages.Count; i++)
+        _outgoing.AddRange(ready.ImmediateMessages);
+        for (int i = 0; i < ready.MessagesAfterSync.Count; i++)
         {
-            if (!writer.TryHold(ready.Messages[i], isPromise: i >= ready.MessagesBeforeStorage))
+            if (!writer.TryHold(ready.MessagesAfterSync[i]))
             {
-                _outgoing.Add(ready.Messages[i]);
+                _outgoing.Add(ready.MessagesAfterSync[i]);
             }
         }
 
@@ -164,7 +165,7 @@ internal sealed class ReadyProcessor(
         node.AdvanceBeforeSync(_ownMessages);
         foreach (Message message in _ownMessages)
         {
-            if (!writer.TryHold(message, isPromise: true))
+            if (!writer.TryHold(message))
             {
                 node.Step(message);
             }

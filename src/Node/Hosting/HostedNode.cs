@@ -100,17 +100,12 @@ internal sealed partial class HostedNode(
         }
     }
 
-    /// <summary>
-    /// Stops this member after its removal. It can confirm no request any more, so it fails the waiting requests at once and clients go to another member.
-    /// </summary>
     private void StopRemovedMember()
     {
         if (Interlocked.CompareExchange(ref _removedAt, node.Clock.Time.GetTimestamp(), 0) == 0)
         {
-            node.IsRemoved = true;
             Removed(node.Headers.MemberId);
-            node.Consensus.Reads.Close(EtcdErrors.Stopped);
-            node.Consensus.Tracker.Close(EtcdErrors.Stopped);
+            node.MarkRemoved();
 
             // On another thread, since the raft thread must keep running while the host stops.
             _ = Task.Run(host.StopApplication);

@@ -74,7 +74,7 @@ internal sealed class JoinRounds(MembershipKeeper keeper, MemberStart start, Nod
 
     public Task StoppedAsync(CancellationToken cancellationToken)
     {
-        if (node.IsRemoved && !node.FailStop.HasFailed)
+        if (node.Consensus.State.IsRemoved && !node.FailStop.HasFailed)
         {
             keeper.NoteRemoved();
 

@@ -40,6 +40,9 @@ internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeI
     /// <summary>The most bytes of committed entries that Raft hands over at once.</summary>
     public ulong MaxCommittedBytesPerReady { get; init; } = DefaultCommittedBytesPerReady;
 
+    /// <summary>Divides Raft's limits of bytes. In a simulation of bandwidth, each byte of an entry stands for this many.</summary>
+    public ulong PayloadScale { get; init; } = 1;
+
     public DivergenceRules DivergenceRules { get; init; } = new();
 
     public LogRules LogRules { get; init; } = new();
@@ -112,9 +115,6 @@ internal sealed class NodeRuntime : IDisposable
 
     public required FailStop FailStop { get; init; }
 
-    /// <summary>Whether this member has learned that it was removed from the cluster.</summary>
-    public bool IsRemoved { get; set; }
-
     /// <summary>Whether the only voter of a cluster becomes leader at once, without waiting for an election timeout.</summary>
     public required bool CampaignsAtOnce { get; init; }
 
@@ -175,6 +175,14 @@ internal sealed class NodeRuntime : IDisposable
         Peers.Addresses.Refresh();
         Consensus.Loop.Begin();
         CampaignIfAlone();
+    }
+
+    /// <summary>A removed member can confirm no request any more. It fails the waiting requests at once, so that clients go to another member.</summary>
+    public void MarkRemoved()
+    {
+        Consensus.State.IsRemoved = true;
+        Consensus.Reads.Close(EtcdErrors.Stopped);
+        Consensus.Tracker.Close(EtcdErrors.Stopped);
     }
 
     private void CampaignIfAlone() => Consensus.Inbox.Post(node =>
@@ -344,7 +352,7 @@ internal sealed class NodeRuntime : IDisposable
             leaseLeadership, reusedLeaseIds, transport, commitMessages, snapshotInstaller, marks, times);
         var resignation = new Resignation(state, transport, clock, options.Raft);
         var commitDelay = new CommitDelayMeter(options.Raft.HeartbeatIntervalMs);
-        var eventText = new RaftEventText(identity.MemberId, memberNames.Of) { HasResignedIn = term => state.Resignation?.Term == term };
+        var eventText = new RaftEventText(identity.MemberId, memberNames.Of);
         var trace = new RaftEvents(events, eventText, options.Raft.HeartbeatIntervalMs, clock.Time);
         peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, recovered, memory, machine.AppliedIndex, random, trace));
@@ -409,12 +417,14 @@ internal sealed class NodeRuntime : IDisposable
         HeartbeatTicks = 1,
         PreVote = options.Raft.PreVote,
         MaxCommittedSizePerReady = environment.MaxCommittedBytesPerReady,
+        MaxSizePerMessage = RaftConfig.DefaultSizePerMessage / environment.PayloadScale,
+        MaxRepeatedProbeBytes = RaftConfig.DefaultRepeatedProbeBytes / environment.PayloadScale,
 
         // The writes of this member and of two others. Each member limits its own, so this only stops members with more memory.
-        MaxUncommittedSize = (ulong)(memory.Writes.LimitBytes + (2 * memory.Peers.LimitBytes)),
+        MaxUnappliedBytes = (ulong)(memory.Writes.LimitBytes + (2 * memory.Peers.LimitBytes)) / environment.PayloadScale,
 
         // Bytes decide, so that a follower whose sync hangs still gets many small appends.
-        MaxInflightBytes = (ulong)InflightBytesOf(memory),
+        MaxInflightBytes = (ulong)InflightBytesOf(memory) / environment.PayloadScale,
         MaxInflightMessages = InflightBytesOf(memory) / Ceilings.MessageBytes,
         Trace = trace,
     };

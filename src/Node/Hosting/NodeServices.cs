@@ -434,8 +434,8 @@ internal static partial class NodeServices
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();
         services.AddSingleton(p => new LeaderHandover(
-            new HandoverRules(options.Raft.SlowDiskHandover),
-            new ResignationRules(),
+            new HandoverRules(isOn: options.Raft is { AutoLeaderMoves: true, SlowDiskHandover: true }),
+            new ResignationRules(isOn: options.Raft.AutoLeaderMoves),
             p.GetRequiredService<NodeRuntime>().Consensus.Resignation,
             p.GetRequiredService<ConsensusState>(),
             p.GetRequiredService<DriverInbox>(),

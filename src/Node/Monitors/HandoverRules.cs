@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Monitors;
 /// Load must never move the leader. It follows the role, so it would move it again and again. Each move restarts the leases, and an abandoned
 /// lease would never expire.
 /// </remarks>
-/// <param name="isOn">The value of --slow-disk-handover. If it is false, the rules only report.</param>
+/// <param name="isOn">Whether --auto-leader-moves and --slow-disk-handover are both on. Otherwise the rules only report.</param>
 internal class HandoverRules(bool isOn)
 {
     /// <summary>A leader keeps leadership for at least this time, so that members with changing disks do not pass it around.</summary>
@@ -27,7 +27,7 @@ internal class HandoverRules(bool isOn)
     public const int MaxDistanceAttempts = 3;
 
     /// <summary>The next leader must be this many times faster.</summary>
-    private const int MinSpeedup = 5;
+    public const int MinSpeedup = 5;
 
     private const int MinSyncs = 5;
 
@@ -92,6 +92,17 @@ internal class HandoverRules(bool isOn)
 
     protected virtual bool IsPaused(HandoverMemory memory, long nowMs) =>
         nowMs - memory.DistanceHandoverMs < DistancePauseMs && memory.DistanceAttempts is 0 or >= MaxDistanceAttempts;
+
+    /// <summary>
+    /// The quorum of a successor may need a slow disk too, and the way to it besides. Unknown figures prevent no handover.
+    /// Nor does the estimate hold for a leader that waits for its own disk.
+    /// </summary>
+    protected virtual bool WouldCommitSlower(HandoverFacts facts, VoterDistances distances, ulong successor)
+    {
+        TimeSpan? SyncOf(ulong voter) => facts.FindView(voter) is { } view ? TypicalSync(view) : null;
+        return !facts.Own.Raft.IsHeldByDisk
+            && distances.CommitTime(successor, SyncOf) > distances.CommitTime(facts.Raft.Id, SyncOf) + SameDistance;
+    }
 
     private static HandoverMemory Remember(HandoverMemory before, HandoverFacts facts, VoterDistances distances, bool isDistant)
     {
@@ -175,7 +186,7 @@ internal class HandoverRules(bool isOn)
     /// Writes do not wait for a slow disk of the leader. But the whole cluster would when the leader reaches the limit of its lead, or changes
     /// the members. A near voter comes first, because a distant one would stay.
     /// </summary>
-    private static Handover? FindFasterDisk(HandoverFacts facts, VoterDistances distances)
+    private Handover? FindFasterDisk(HandoverFacts facts, VoterDistances distances)
     {
         TimeSpan own = facts.Own.Storage.RecentSyncLatency.P50;
         MemberView[] faster = [.. facts.Others
@@ -185,17 +196,6 @@ internal class HandoverRules(bool isOn)
         ulong[] near = AsNearAsAny(faster.Select(member => member.MemberId), distances);
         MemberView? successor = faster.OrderByDescending(member => near.Contains(member.MemberId)).ThenBy(TypicalSync).FirstOrDefault();
         return successor is null ? null : new Handover(HandoverCause.SlowDisk, successor, own, TypicalSync(successor)!.Value);
-    }
-
-    /// <summary>
-    /// The quorum of a successor may need a slow disk too, and the way to it besides. Unknown figures prevent no handover.
-    /// Nor does the estimate hold for a leader that waits for its own disk.
-    /// </summary>
-    private static bool WouldCommitSlower(HandoverFacts facts, VoterDistances distances, ulong successor)
-    {
-        TimeSpan? SyncOf(ulong voter) => facts.FindView(voter) is { } view ? TypicalSync(view) : null;
-        return !facts.Own.Raft.IsHeldByDisk
-            && distances.CommitTime(successor, SyncOf) > distances.CommitTime(facts.Raft.Id, SyncOf) + SameDistance;
     }
 
     /// <summary>The lack of a successor comes first, because the other states advise a move to the near voter.</summary>

@@ -26,6 +26,7 @@ internal sealed class LeaderHandover(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private HandoverMemory _memory = new();
+    private ResignationMemory _resignationMemory = new();
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -51,7 +52,8 @@ internal sealed class LeaderHandover(
         }
 
         TimeSpan delay = state.CommitDelay;
-        LateCommitsState? late = resignationRules.Decide(facts, delay, resignation.ElectionTimeout);
+        (_resignationMemory, LateCommitsState? late) =
+            resignationRules.Decide(_resignationMemory, facts, delay, resignation.ElectionTimeout);
         state.LateCommits = late is null ? null : new LateCommitsView { State = late.Value, Delay = delay };
         if (late == LateCommitsState.Resigning)
         {
@@ -85,7 +87,7 @@ internal sealed class LeaderHandover(
         // The raft thread may have waited since the decision.
         bool isSameLeader = node.SoftState.Role == RaftRole.Leader && node.HardState.Term == facts.Term;
         bool isStillLate = node.HardState.Commit < facts.Raft.LastIndex
-            && resignationRules.Decide(facts, state.CommitDelay, resignation.ElectionTimeout) is not null;
+            && ResignationRules.IsLate(state.CommitDelay, resignation.ElectionTimeout);
         if (isSameLeader && !node.IsSoleVoter && isStillLate)
         {
             string reason = $"an entry has waited {Units.Seconds(delay)} for a quorum";

@@ -8,9 +8,6 @@ namespace WebEtcd.Node.Observation;
 /// <param name="nameOf">Returns the name of a member, even if the member was removed.</param>
 internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameOf)
 {
-    /// <summary>Whether this member has resigned as leader of a term. Raft traces that as a lost quorum.</summary>
-    public Func<ulong, bool> HasResignedIn { get; init; } = static _ => false;
-
     public string OfEnded(ulong leader) => $"{nameOf(leader)} refuses connections from {nameOf(ownMemberId)}: its process has ended";
 
     /// <param name="silence">Time without a message from a leader, for campaigns after an election timeout.</param>
@@ -75,7 +72,7 @@ internal sealed class RaftEventText(ulong ownMemberId, Func<ulong, string> nameO
     private string LeadershipLossReason(in RaftTraceEvent item) => item.Reason switch
     {
         RaftTraceReason.ElectionTimeout => "no message for an election timeout",
-        RaftTraceReason.QuorumLost when HasResignedIn(item.Term) => "it has resigned",
+        RaftTraceReason.Resigned => "it has resigned",
         RaftTraceReason.QuorumLost => "no contact with a quorum for an election timeout",
         RaftTraceReason.HigherTerm => item.ReasonMember == 0 && item.Kind != RaftTraceKind.SteppedDown
             ? "there is a higher term"

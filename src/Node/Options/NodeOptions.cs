@@ -90,6 +90,7 @@ internal sealed class RaftOptions
     public bool PreVote { get; set; }
     public bool InitialElectionTickAdvance { get; set; }
     public bool SlowDiskHandover { get; set; }
+    public bool AutoLeaderMoves { get; set; }
 }
 
 internal sealed class StorageOptions

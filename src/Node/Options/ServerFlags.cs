@@ -113,6 +113,10 @@ internal static class ServerFlags
             Section, "slow-disk-handover", "true",
             "A leader with a slow disk, or far from the others, may transfer leadership to a much faster voter.",
             (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(
+            Section, "auto-leader-moves", "true",
+            "A leader may resign if it commits late, and hand over for a slow disk or for distance. Handovers before a stop or a removal always happen.",
+            (o, v) => o.Raft.AutoLeaderMoves = ParseBoolean(v)) { IsSwitch = true };
     }
 
     private static IEnumerable<Flag> Storage()

@@ -21,7 +21,7 @@ namespace WebEtcd.Node.Services;
 /// <summary>
 /// Members of the cluster. A change is checked here, proposed as a configuration change, and checked again against the current membership when it is applied.
 /// </summary>
-internal sealed class ClusterService(
+internal sealed partial class ClusterService(
     EtcdStateMachine stateMachine,
     ReadIndexCoordinator reads,
     ProposalTracker tracker,
@@ -29,13 +29,22 @@ internal sealed class ClusterService(
     ResponseHeaders headers,
     ReconfigurationCheck reconfigurationCheck,
     LeaderCalls leader,
+    LeadershipTransfer transfer,
+    ConsensusState state,
     LearnerProgress learners,
     LearnerGuard learnerGuard,
     Authorizer authorizer,
     MonotonicClock clock,
     NodeMeters meters,
-    ClusterOptions options) : IClusterService
+    ClusterOptions options,
+    ILogger<ClusterService> logger) : IClusterService
 {
+    private static readonly EtcdError HandoverFailed = EtcdErrors.Unhealthy with
+    {
+        Detail = "The member was not removed: it leads a cluster of two voters, and the handover to the other voter did not finish in time. "
+            + "Check that the other voter runs and has caught up, pause large writes, and try again.",
+    };
+
     public async ValueTask<MemberListResponse> MemberListAsync(MemberListRequest request, CallContext context)
     {
         learnerGuard.RequireVoter();
@@ -76,8 +85,16 @@ internal sealed class ClusterService(
         learnerGuard.RequireVoter();
         await authorizer.RequireRootAsync(context);
         ThrowIfError(reconfigurationCheck.CheckRemove(FindMember(request.ID)));
-        return await ChangeAsync<MemberRemoveResponse>(
-            MembershipChange.OfId(MembershipChangeKind.Remove, request.ID), ConfChangeType.RemoveNode, static response => response.Header, context);
+        try
+        {
+            return await RemoveAsync(request.ID, context);
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.Stopped && state.IsRemoved && request.ID == headers.MemberId)
+        {
+            // The leader has closed its connections before the commit index arrived here, and has then reported the removal.
+            MemberListResponse list = List();
+            return new MemberRemoveResponse { Header = list.Header, Members = { list.Members.Where(member => member.ID != request.ID) } };
+        }
     }
 
     public async ValueTask<MemberUpdateResponse> MemberUpdateAsync(MemberUpdateRequest request, CallContext context)
@@ -117,6 +134,47 @@ internal sealed class ClusterService(
         }
 
         return (await PromoteAsync(MemberPromoteRequest.Parser.ParseFrom(request.Span), new CallContext { Cancellation = cancellation })).ToByteArray();
+    }
+
+    private async ValueTask<MemberRemoveResponse> RemoveAsync(ulong id, CallContext context)
+    {
+        var change = MembershipChange.OfId(MembershipChangeKind.Remove, id);
+        ValueTask<MemberRemoveResponse> ProposeAsync() =>
+            ChangeAsync<MemberRemoveResponse>(change, ConfChangeType.RemoveNode, static response => response.Header, context);
+
+        try
+        {
+            return await ProposeAsync();
+        }
+        catch (EtcdException error) when (error.Error == LeaderRemoval.NeedsHandover)
+        {
+            await HandOverFromAsync(id, context.Cancellation);
+            return await ProposeAsync();
+        }
+    }
+
+    private async ValueTask HandOverFromAsync(ulong leaderId, CancellationToken cancellation)
+    {
+        MemberRecord? successor = stateMachine.Membership.Members.FirstOrDefault(member => !member.IsLearner && member.Id != leaderId);
+        try
+        {
+            await transfer.MoveAsync(successor?.Id ?? 0, forwards: true, cancellation);
+
+            // Until it has applied the first entry of its term, the successor replaces a forwarded change by an empty entry.
+            await reads.WaitAsync(cancellation);
+        }
+        catch (EtcdException error) when (error.Error != EtcdErrors.Stopped)
+        {
+            // etcdctl prints only etcd's error text.
+            LogRefusedRemoval(leaderId);
+            throw new EtcdException(HandoverFailed);
+        }
+        catch (OperationCanceledException)
+        {
+            // kubeadm waits for a shorter time than a transfer does.
+            LogRefusedRemoval(leaderId);
+            throw;
+        }
     }
 
     private async ValueTask<MemberPromoteResponse> PromoteAsync(MemberPromoteRequest request, CallContext context)
@@ -178,6 +236,11 @@ internal sealed class ClusterService(
             throw new EtcdException(error);
         }
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Member {Member:x} was not removed: it leads a cluster of two voters, and the handover to the other voter did not finish in time")]
+    private partial void LogRefusedRemoval(ulong member);
 }
 
 /// <summary>Replication progress of learners, which only the leader knows.</summary>

@@ -36,6 +36,12 @@ internal sealed class Proposer(
 
     private const int MaxAttempts = 10;
 
+    private static readonly EtcdError BacklogIsFull = EtcdErrors.TooManyRequests with
+    {
+        Detail = "This member has too many committed entries that it has not applied yet, so the request was not carried out. "
+            + "Retry, or use another member. If it happens often, check the CPUs and the disk of this member, or write less.",
+    };
+
     /// <summary>Returns the error for a request of a client that this cluster must not accept. Null on nodes without --follow.</summary>
     public Func<InternalRaftRequest, EtcdError?>? ClientGuard { get; set; }
 
@@ -149,7 +155,8 @@ internal sealed class Proposer(
 
         if (applyLoop.Backlog > (isPriority ? MaxPriorityBacklog : MaxBacklog))
         {
-            throw new EtcdException(EtcdErrors.TooManyRequests);
+            state.BacklogRefusals.Add();
+            throw new EtcdException(BacklogIsFull);
         }
 
         if (context.RequireLeader && state.Leader.IsLost)

@@ -25,6 +25,7 @@ internal sealed class Batcher(RaftConfig config, LocalMember member, MemberLog l
 
         HardState hard = member.HardState;
         SoftState soft = member.SoftState;
+        CheckInvariants(hard);
         IReadOnlyList<Entry> entries = log.TakeEntriesToStore();
         var batch = new Ready
         {
@@ -34,8 +35,8 @@ internal sealed class Batcher(RaftConfig config, LocalMember member, MemberLog l
             Entries = entries,
             MustSync = entries.Count > 0 || hard.Term != _handedHardState.Term || hard.Vote != _handedHardState.Vote,
             CommittedEntries = log.TakeEntriesToApply(MaxApplyBytes),
-            Messages = outbox.TakeMessages(out int immediateCount),
-            MessagesBeforeStorage = immediateCount,
+            ImmediateMessages = outbox.TakeImmediate(),
+            MessagesAfterSync = outbox.TakePromises(),
             ReadStates = outbox.TakeReads(),
         };
         outbox.MoveOwnPromisesTo(_ownPromises);
@@ -52,6 +53,18 @@ internal sealed class Batcher(RaftConfig config, LocalMember member, MemberLog l
         _openBatchBytes = null;
         ownPromises.AddRange(_ownPromises);
         _ownPromises.Clear();
+    }
+
+    /// <summary>Rule 37. It runs before a batch is made, so that no broken state reaches the disk or another member.</summary>
+    private void CheckInvariants(HardState hard)
+    {
+        if (hard.Term < _handedHardState.Term || hard.Commit < _handedHardState.Commit)
+        {
+            throw new RaftInvariantException($"the hard state has gone back from {_handedHardState} to {hard}");
+        }
+
+        log.CheckInvariants();
+        member.Leadership?.CheckInvariants();
     }
 
     /// <summary>The hard state that a starting member need not write (rule 7).</summary>

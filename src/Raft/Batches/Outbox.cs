@@ -31,14 +31,10 @@ internal sealed class Outbox(ulong ownId)
 
     public void Confirm(ReadState read) => _reads.Add(read);
 
-    /// <summary>Takes the messages to other members, with the promises last.</summary>
-    public Message[] TakeMessages(out int immediateCount)
-    {
-        immediateCount = _immediate.Count;
-        _immediate.AddRange(_promises);
-        _promises.Clear();
-        return Take(_immediate);
-    }
+    public Message[] TakeImmediate() => Take(_immediate);
+
+    /// <summary>Takes the promises to other members.</summary>
+    public Message[] TakePromises() => Take(_promises);
 
     public ReadState[] TakeReads() => Take(_reads);
 

@@ -1,12 +1,16 @@
 namespace WebEtcd.Raft;
 
-/// <summary>The election timer, in ticks (rules 8, 12 and 13). A leader uses it for the period of rule 14.</summary>
+/// <summary>The election timer, in ticks (rules 8, 12, 13 and 36). A leader uses it for the period of rule 14.</summary>
 internal sealed class ElectionClock(RaftConfig config)
 {
     /// <summary>The time that a granted pre-vote leaves its candidate for the real campaign.</summary>
     private const int HeadStartTicks = 3;
 
     private bool _suspectsLeader;
+    private int _delayTicks;
+
+    /// <summary>The silence would not do: without pre-vote, each failed campaign of another member restarts it.</summary>
+    private int _remainingDelayTicks;
 
     public int Silence { get; private set; }
 
@@ -17,7 +21,17 @@ internal sealed class ElectionClock(RaftConfig config)
     /// <summary>Whether a known leader counts as alive (rule 3). A leader always trusts itself.</summary>
     public bool TrustsLeader => !_suspectsLeader && Silence < config.ElectionTicks;
 
-    public void Tick() => Silence++;
+    public bool IsCampaignDelayed => _remainingDelayTicks > 0;
+
+    public void Tick()
+    {
+        Silence++;
+        _remainingDelayTicks = Math.Max(0, _remainingDelayTicks - 1);
+    }
+
+    public void DelayCampaigns(int ticks) => _delayTicks = _remainingDelayTicks = ticks;
+
+    public void RestartCampaignDelay() => _remainingDelayTicks = _delayTicks;
 
     public void Restart() => Silence = 0;
 

@@ -18,7 +18,7 @@ internal sealed class Elections(
             return;
         }
 
-        if (!IsEligible)
+        if (!IsEligible || clock.IsCampaignDelayed)
         {
             member.ForgetLeader();
             return;
@@ -64,7 +64,7 @@ internal sealed class Elections(
         }
     }
 
-    /// <summary>Rule 11.</summary>
+    /// <summary>Rule 11. A pre-vote binds no member, so it must never count as a vote.</summary>
     public void OnResponse(Message response)
     {
         if (member.Ballot is not { } ballot || response.Type != ballot.ResponseType)

@@ -18,7 +18,7 @@ internal sealed class Follower(LocalMember member, MemberLog log, Outbox outbox)
         }
         else if (isOld)
         {
-            // Rule 15.
+            // Rule 15. The predecessor may be compacted, but committed entries equal those of the leader.
             Acknowledge(append, log.Commit);
         }
         else
@@ -29,7 +29,7 @@ internal sealed class Follower(LocalMember member, MemberLog log, Outbox outbox)
         return RaftResult.Ok;
     }
 
-    /// <summary>Rule 18.</summary>
+    /// <summary>Rule 18. The leader has limited the commit index to the entries that this member has acknowledged.</summary>
     public void OnHeartbeat(Message heartbeat)
     {
         log.RaiseCommit(heartbeat.Commit);
@@ -40,7 +40,7 @@ internal sealed class Follower(LocalMember member, MemberLog log, Outbox outbox)
         });
     }
 
-    /// <summary>Rule 19.</summary>
+    /// <summary>Rule 19. A log with the last entry of the snapshot stays, because its later entries may be acknowledged.</summary>
     public RaftResult OnSnapshot(Message message)
     {
         Snapshot snapshot = message.Snapshot!;
@@ -93,7 +93,7 @@ internal sealed class Follower(LocalMember member, MemberLog log, Outbox outbox)
         Acknowledge(append, end);
     }
 
-    /// <summary>Rule 17.</summary>
+    /// <summary>Rule 17. The hint lets the leader skip entries that cannot match.</summary>
     private void Reject(Message append)
     {
         LogPosition hint = log.LastWithin(LogPosition.In(append));

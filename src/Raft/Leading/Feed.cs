@@ -18,7 +18,7 @@ internal sealed class Feed(RaftConfig config, ulong id, ulong match, ulong next)
 
     public ulong Next { get; private set; } = next;
 
-    public FeedState State { get; private set; } = id == config.Id ? new Replicating(config) : new Probing();
+    public FeedState State { get; private set; } = id == config.Id ? new Replicating(config) : new Probing(config);
 
     /// <summary>Whether the member counts for the next check of the quorum (rule 14).</summary>
     public bool IsActive { get => field || IsOwn; private set; }
@@ -26,6 +26,8 @@ internal sealed class Feed(RaftConfig config, ulong id, ulong match, ulong next)
     public ulong Predecessor => Next - 1;
 
     public bool IsPaused => State is not Appending { IsPaused: false };
+
+    public int WindowCount => State is Replicating replicating ? replicating.WindowCount : 0;
 
     /// <summary>The member's log may differ from the leader's after its match (rule 18).</summary>
     public ulong SafeCommit(ulong commit) => Math.Min(Match, commit);
@@ -110,7 +112,7 @@ internal sealed class Feed(RaftConfig config, ulong id, ulong match, ulong next)
         MoveNextTo(State is Replicating ? Match + 1 : Math.Min(index, hint + 1));
         if (State is not AwaitingSnapshot)
         {
-            State = new Probing();
+            State = new Probing(config);
         }
 
         return true;
@@ -125,7 +127,7 @@ internal sealed class Feed(RaftConfig config, ulong id, ulong match, ulong next)
         }
 
         MoveNextTo(Match + 1);
-        State = new Probing();
+        State = new Probing(config);
         return true;
     }
 
@@ -138,14 +140,13 @@ internal sealed class Feed(RaftConfig config, ulong id, ulong match, ulong next)
         }
 
         MoveNextTo((isDelivered ? snapshot.Index : Match) + 1);
-        State = new Probing(isPaused: true);
+        State = new Probing(config, isPaused: true);
         return true;
     }
 
     public MemberProgress Describe(bool isLearner)
     {
-        int window = State is Replicating replicating ? replicating.WindowCount : 0;
-        return new MemberProgress(id, State.Kind, Match, Next, isLearner, IsActive || _wasActiveInLastPeriod, window)
+        return new MemberProgress(id, State.Kind, Match, Next, isLearner, IsActive || _wasActiveInLastPeriod, WindowCount)
         {
             IsPaused = IsPaused,
             PendingSnapshot = State is AwaitingSnapshot snapshot ? snapshot.Index : 0,

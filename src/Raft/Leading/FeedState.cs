@@ -23,10 +23,13 @@ internal abstract class Appending : FeedState
 /// <summary>Looks for the last entry that both logs have, with one append at a time.</summary>
 internal sealed class Probing : Appending
 {
-    /// <summary>On a slow link, repetitions of a larger probe would queue up behind the first one.</summary>
-    private const ulong MaxRepeatedBytes = 64 << 10;
+    private readonly RaftConfig _config;
 
-    public Probing(bool isPaused = false) => IsPaused = isPaused;
+    public Probing(RaftConfig config, bool isPaused = false)
+    {
+        _config = config;
+        IsPaused = isPaused;
+    }
 
     public override ProgressState Kind => ProgressState.Probe;
 
@@ -36,7 +39,7 @@ internal sealed class Probing : Appending
 
     public override void OnSent(IReadOnlyList<Entry> entries)
     {
-        IsLargeProbeOpen |= EntrySize.PayloadBytes(entries) > MaxRepeatedBytes;
+        IsLargeProbeOpen |= EntrySize.PayloadBytes(entries) > _config.MaxRepeatedProbeBytes;
         IsPaused = entries.Count > 0 || IsLargeProbeOpen;
     }
 

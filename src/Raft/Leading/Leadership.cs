@@ -114,7 +114,7 @@ internal sealed class Leadership
         _tracer.AppendResponseHandled(response, feed, before);
     }
 
-    /// <summary>Rules 23 and 35.</summary>
+    /// <summary>Rules 23 and 35. The response repeats an append that may be lost, and confirms reads.</summary>
     public void OnHeartbeatResponse(Message response)
     {
         Feed feed = _replication.FeedOf(response.From);
@@ -134,7 +134,7 @@ internal sealed class Leadership
 
     public void OnSnapshotReported(ulong id, bool isDelivered) => _replication.OnSnapshotReported(id, isDelivered);
 
-    /// <summary>Rule 30.</summary>
+    /// <summary>Rule 30. The target campaigns only with the whole log, because the others would refuse a shorter one.</summary>
     public void TransferTo(ulong target)
     {
         if (target == TransferTarget || !_replication.Roster.IsVoter(target))
@@ -178,6 +178,8 @@ internal sealed class Leadership
 
     public MemberProgress[] DescribeFeeds() => _replication.Describe();
 
+    public void CheckInvariants() => _replication.CheckInvariants();
+
     /// <summary>Rule 28. New entries would keep the target of a transfer from catching up.</summary>
     private bool TryAdmit(ulong payloadBytes) => TransferTarget == 0 && _proposals.TryReserve(payloadBytes);
 
@@ -188,7 +190,7 @@ internal sealed class Leadership
         _replication.OfferToAll();
     }
 
-    /// <summary>Rule 25.</summary>
+    /// <summary>Rule 25. A follower applies entries only when it learns of their commit.</summary>
     private void OnProgress(Feed feed)
     {
         if (TryCommit())
@@ -208,7 +210,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>Rule 21.</summary>
+    /// <summary>Rule 21. A later leader can still replace an entry of an earlier term that a majority has stored.</summary>
     private bool TryCommit()
     {
         ulong stored = _replication.StoredByMajority();
@@ -221,7 +223,7 @@ internal sealed class Leadership
         return true;
     }
 
-    /// <summary>Rules 14 and 30.</summary>
+    /// <summary>Rules 14 and 30. A transfer blocks proposals, so it ends with the period.</summary>
     private bool TryBeginPeriod()
     {
         if (!_replication.IsMajorityActive())

@@ -10,10 +10,10 @@ internal sealed class Proposals(RaftConfig config, ulong term, MemberLog log)
 
     public bool IsChangePending => log.Applied < _lastPossibleChange;
 
-    /// <summary>Rule 28.</summary>
+    /// <summary>Rule 28. An unused budget admits any size, or a large proposal could never pass.</summary>
     public bool TryReserve(ulong bytes)
     {
-        ulong budget = config.MaxUncommittedSize;
+        ulong budget = config.MaxUnappliedBytes;
         bool fits = budget == 0 || bytes == 0 || _unappliedBytes == 0 || _unappliedBytes + bytes <= budget;
         _unappliedBytes += fits ? bytes : 0;
         return fits;
@@ -22,7 +22,7 @@ internal sealed class Proposals(RaftConfig config, ulong term, MemberLog log)
     /// <summary>Inherited entries return bytes that they have not reserved.</summary>
     public void Release(ulong bytes) => _unappliedBytes -= Math.Min(bytes, _unappliedBytes);
 
-    /// <summary>Rule 31.</summary>
+    /// <summary>Rule 31. Quorums that are two changes apart need not overlap.</summary>
     public void Append(EntryType type, ReadOnlyMemory<byte> payload, Roster roster)
     {
         if (type == EntryType.Normal)
@@ -36,6 +36,8 @@ internal sealed class Proposals(RaftConfig config, ulong term, MemberLog log)
         }
         else
         {
+            // Applying the empty entry returns no bytes.
+            Release((ulong)payload.Length);
             AppendEmpty();
         }
     }

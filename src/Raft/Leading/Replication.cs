@@ -34,7 +34,7 @@ internal sealed class Replication(
     public bool IsMajorityActive() =>
         Roster.ReachedByMajority(this, static (all, id) => all.FeedOf(id).IsActive ? 1UL : 0) == 1;
 
-    /// <summary>Rule 32.</summary>
+    /// <summary>Rule 32. A member that stays keeps its feed, because its log has not changed.</summary>
     public void Reconfigure(Roster next)
     {
         Roster = next;
@@ -43,7 +43,7 @@ internal sealed class Replication(
 
     public void BeginTick() => _answeredReadInTick.Clear();
 
-    /// <summary>Rule 14.</summary>
+    /// <summary>Rule 14. Only answers from now on count for the next check of the quorum.</summary>
     public void BeginPeriod() => Array.ForEach(_feeds, static feed => feed.BeginPeriod());
 
     /// <summary>Rule 23. Reads can cause many heartbeats in a tick, which must not each repeat an append.</summary>
@@ -62,7 +62,7 @@ internal sealed class Replication(
         }
     }
 
-    /// <summary>Rule 26.</summary>
+    /// <summary>Rule 26. The hint skips whole terms, so that a long conflict needs few probes.</summary>
     public void OnRejection(Feed feed, Message rejection)
     {
         var theirs = new LogPosition(rejection.RejectHint, rejection.LogTerm);
@@ -121,7 +121,7 @@ internal sealed class Replication(
         }
     }
 
-    /// <summary>Rule 25.</summary>
+    /// <summary>Rule 25. A follower that is behind would otherwise get one append for each round trip.</summary>
     public void FillWindow(Feed feed)
     {
         while (TrySendMissing(feed))
@@ -129,7 +129,7 @@ internal sealed class Replication(
         }
     }
 
-    /// <summary>Rule 18.</summary>
+    /// <summary>Rule 18. A heartbeat names no predecessor, so it commits only what the member has acknowledged.</summary>
     public void SendHeartbeat(Feed feed, ReadOnlyMemory<byte> context)
     {
         if (!feed.IsOwn)
@@ -150,6 +150,21 @@ internal sealed class Replication(
     }
 
     public MemberProgress[] Describe() => [.. _feeds.Select(feed => feed.Describe(!Roster.IsVoter(feed.Id)))];
+
+    /// <summary>Rule 37. A match beyond the log would commit entries that no member has.</summary>
+    public void CheckInvariants()
+    {
+        foreach (Feed feed in _feeds)
+        {
+            int window = feed.WindowCount;
+            if (feed.Match >= feed.Next || feed.Next > log.LastIndex + 1 || window > config.MaxInflightMessages)
+            {
+                throw new RaftInvariantException(
+                    $"the progress of member {feed.Id:x} is impossible: match {feed.Match}, next {feed.Next}, "
+                    + $"{window} appends in flight, last index {log.LastIndex}");
+            }
+        }
+    }
 
     /// <summary>Rule 21. The leader has synced its log before it asked for votes (rule 5).</summary>
     private static Feed[] FirstFeeds(RaftConfig config, Roster roster, ulong last) =>
@@ -184,7 +199,7 @@ internal sealed class Replication(
         return true;
     }
 
-    /// <summary>Rule 27.</summary>
+    /// <summary>Rule 27. A snapshot is costly, so a silent member gets none.</summary>
     private bool TrySendSnapshot(Feed feed)
     {
         if (!feed.IsActive || log.FindSnapshot() is not { } snapshot)

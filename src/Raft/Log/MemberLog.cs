@@ -165,4 +165,16 @@ internal sealed class MemberLog
 
     /// <summary>Notes that the owner has installed or applied all that it has taken.</summary>
     public void FinishBatch() => Applied = _handedToApply;
+
+    /// <summary>Rule 37. A received snapshot counts as applied, because it has replaced the log already.</summary>
+    public void CheckInvariants()
+    {
+        ulong applied = Math.Max(Applied, _replacedUpTo);
+        if (Compacted > applied || applied > Commit || Commit > LastIndex || HandedToDisk > LastIndex)
+        {
+            throw new RaftInvariantException(
+                $"the indexes of the log are out of order: compacted {Compacted}, applied {applied}, "
+                + $"committed {Commit}, handed to the disk {HandedToDisk}, last {LastIndex}");
+        }
+    }
 }

@@ -77,9 +77,13 @@ internal static class MessageRules
     /// </summary>
     public static bool MayOmitTerm(MessageType type) => type is MessageType.Propose or MessageType.ReadIndex;
 
-    /// <summary>Responses that acknowledge stored state. They are sent after that state is on disk.</summary>
+    /// <summary>
+    /// The promises, which are sent only when the state that they name is on disk. A request for a vote names a term and the end of
+    /// the log. If its candidate lost either in a crash, the votes could elect it twice in one term, or with a shorter log.
+    /// </summary>
     public static bool WaitsForStorage(MessageType type) => type is
-        MessageType.AppendResponse or MessageType.VoteResponse or MessageType.PreVoteResponse;
+        MessageType.AppendResponse or MessageType.VoteResponse or MessageType.PreVoteResponse
+        or MessageType.Vote or MessageType.PreVote;
 
     /// <summary>The messages that count as hearing from the leader (rule 4).</summary>
     public static bool NamesLeader(MessageType type) => type is

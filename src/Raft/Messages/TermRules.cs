@@ -16,7 +16,7 @@ internal enum TermVerdict
     EnterTerm,
 }
 
-/// <summary>Rules 2 to 4.</summary>
+/// <summary>Compares the term of a message with that of its receiver (rules 2 to 4).</summary>
 internal static class TermRules
 {
     public static TermVerdict Judge(Message message, ulong ownTerm, bool trustsLeader) => message switch

@@ -31,6 +31,7 @@ internal static class CommitChecks
 
     private static Finding Late(string name, LateCommitsView report)
     {
+        string restart = $" If only the link of {name} is bad, restart {name}, so that the others elect a leader.";
         (string reason, string step) = report.State switch
         {
             LateCommitsState.NoOtherQuorum => (
@@ -38,7 +39,10 @@ internal static class CommitChecks
             LateCommitsState.BudgetSpent => (
                 $" {name} stays because a leader has resigned in the last ten minutes, or may have. "
                     + "Overload would delay every leader.",
-                $" If only the link of {name} is bad, restart {name}, so that the others elect a leader."),
+                restart),
+            LateCommitsState.OthersCatchUp => (
+                $" {name} stays for now, because other voters were absent and have not caught up.", restart),
+            LateCommitsState.TurnedOff => ($" {name} stays because it runs with --auto-leader-moves=false.", restart),
             _ => ("", ""),
         };
         return new Finding(

@@ -11,7 +11,7 @@ internal static class LagChecks
         var seen = new ClusterEvidence(view);
 
         // If a whole quorum of followers gets the entries late, a lag is no evidence against one of them.
-        if (seen.Claimant is not { } leader || leader.Raft.LateCommits?.State == LateCommitsState.BudgetSpent)
+        if (seen.Claimant is not { } leader || leader.Raft.LateCommits?.State is LateCommitsState.BudgetSpent or LateCommitsState.TurnedOff)
         {
             yield break;
         }

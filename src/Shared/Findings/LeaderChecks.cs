@@ -25,7 +25,8 @@ internal static class LeaderChecks
         (string reason, string step) = report.State switch
         {
             SlowLeaderState.Chosen => ($" {name} stays because leadership was handed to it, and it has been distant since.", move),
-            SlowLeaderState.TurnedOff => ($" {name} stays because it runs with --slow-disk-handover=false.", move),
+            SlowLeaderState.TurnedOff => (
+                $" {name} stays because it runs with --auto-leader-moves=false or --slow-disk-handover=false.", move),
             SlowLeaderState.Paused => (
                 $" {name} stays because it has begun a handover for this reason within the last hour.",
                 $"Make {nearName} the leader. If {name} is not far away, look for a link that is overloaded."),

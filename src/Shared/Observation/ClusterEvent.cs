@@ -235,6 +235,9 @@ public enum ClusterEventReason
 
     /// <summary>The member is on another timeline than its leader.</summary>
     Diverged,
+
+    /// <summary>The leader has resigned.</summary>
+    Resigned,
 }
 
 /// <summary>

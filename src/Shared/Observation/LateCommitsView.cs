@@ -24,6 +24,12 @@ public enum LateCommitsState
 
     /// <summary>It stays, because it has resigned lately, or too many other voters may have.</summary>
     BudgetSpent = 3,
+
+    /// <summary>It stays until commits have been late for half a minute, because the other voters have not caught up since an absence.</summary>
+    OthersCatchUp = 4,
+
+    /// <summary>It stays, because it runs with --auto-leader-moves=false.</summary>
+    TurnedOff = 5,
 }
 
 /// <summary>A recent resignation of a member as leader.</summary>

@@ -34,7 +34,7 @@ public enum SlowLeaderState
     /// <summary>It is distant, but no near voter has all committed entries and a sound disk.</summary>
     NoSuccessor = 3,
 
-    /// <summary>It is distant, and runs with --slow-disk-handover=false.</summary>
+    /// <summary>It is distant, and runs with --auto-leader-moves=false or --slow-disk-handover=false.</summary>
     TurnedOff = 4,
 
     /// <summary>Most of its pings are late, but it is not known to be distant. Load can cause that.</summary>

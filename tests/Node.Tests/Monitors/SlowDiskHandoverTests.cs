@@ -26,7 +26,7 @@ public sealed class SlowDiskHandoverTests : IDisposable
         var clock = new MonotonicClock(_time);
         var resignation = new Resignation(_state, new FakeLinks(), clock, new RaftOptions());
         _handover = new LeaderHandover(
-            new HandoverRules(isOn: true), new ResignationRules(), resignation, _state, _inbox, clock,
+            new HandoverRules(isOn: true), new ResignationRules(isOn: true), resignation, _state, _inbox, clock,
             new Events(_events), () => _views[1], _views.GetValueOrDefault);
         Set(1, syncMs: 480);
         Set(2, syncMs: 5);

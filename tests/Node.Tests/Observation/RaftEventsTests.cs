@@ -28,6 +28,7 @@ public sealed class RaftEventsTests
     [InlineData(RaftTraceKind.VoteRefused, 3, RaftTraceReason.HearsLeader, false, "n2 does not vote for n3 in term 5: n1 is still its leader")]
     [InlineData(RaftTraceKind.VoteRefused, 3, RaftTraceReason.LogBehind, false, "n2 does not vote for n3 in term 5: the log of n3 ends at entry 8 of term 3, its own at 9 of term 4")]
     [InlineData(RaftTraceKind.SteppedDown, 0, RaftTraceReason.QuorumLost, false, "n2 steps down as leader of term 5: no contact with a quorum for an election timeout")]
+    [InlineData(RaftTraceKind.SteppedDown, 0, RaftTraceReason.Resigned, false, "n2 steps down as leader of term 5: it has resigned")]
     [InlineData(RaftTraceKind.SteppedDown, 3, RaftTraceReason.HigherTerm, false, "n2 steps down as leader of term 5: n3 is in a higher term")]
     [InlineData(RaftTraceKind.LeaderFound, 2, RaftTraceReason.VotesGranted, false, "n2 is leader in term 5")]
     [InlineData(RaftTraceKind.LeaderFound, 3, RaftTraceReason.HeardLeader, false, "n2 follows n3 in term 5")]

@@ -73,8 +73,8 @@ public abstract class AdmissionTests(bool preVote) : RaftTest(preVote)
             Expect.Equal(model.Soft == before.SoftState ? null : model.Soft, ready.SoftState);
             Expect.Equal(model.Hard == before.HardState ? null : model.Hard, ready.HardState);
             Expect.Equal(model.Hard != before.HardState || model.Appends, ready.MustSync);
-            Expect.Messages(model.Sent, ready.Messages);
-            Expect.Equal(model.Sent.Count(sent => !Promises.Contains(sent.Type)), ready.MessagesBeforeStorage);
+            Expect.Messages(model.Sent, ready.AllMessages());
+            Expect.Messages(model.Sent.Where(sent => Promises.Contains(sent.Type) || Ballots.Contains(sent.Type)), ready.MessagesAfterSync);
             Expect.Sequence(model.Reads, ready.ReadStates.Select(read => read.Index));
         });
 

@@ -79,7 +79,7 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
         select new { inputs, isForwarded },
         c =>
         {
-            TestNode leader = NodeWithLog(1, [1, 2], default, [], options => options.MaxUncommittedSize = 3).Established();
+            TestNode leader = NodeWithLog(1, [1, 2], default, [], options => options.MaxUnappliedBytes = 3).Established();
             List<int> unapplied = [];
             foreach (char input in c.inputs)
             {
@@ -173,11 +173,11 @@ public abstract class LimitTests(bool preVote) : RaftTest(preVote)
     });
 
     [Fact, Trait("Rule", "28")]
-    public void A_change_that_becomes_an_empty_entry_does_not_return_its_bytes() => Cases.Check(Cases.Both, isRefused =>
+    public void A_change_returns_its_bytes_also_if_it_becomes_an_empty_entry() => Cases.Check(Cases.Both, isRefused =>
     {
-        TestNode leader = NodeWithLog(1, [1], default, [], options => options.MaxUncommittedSize = 100).Established();
+        TestNode leader = NodeWithLog(1, [1], default, [], options => options.MaxUnappliedBytes = 100).Established();
         leader.Node.ProposeConfChange(new ConfChange(ConfChangeType.RemoveNode, isRefused ? 1UL : 2));
         leader.Drain();
-        Assert.Equal(isRefused ? RaftResult.ProposalDropped : RaftResult.Ok, leader.Propose(new string('a', 100)));
+        Assert.Equal(RaftResult.Ok, leader.Propose(new string('a', 100)));
     });
 }

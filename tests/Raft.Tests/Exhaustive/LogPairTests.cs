@@ -55,7 +55,7 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
             Expect.Equal(written.Length > 0 ? c.other.Last : c.own.Last, node.Node.Status().LastIndex);
             Expect.Equal(written.Length > 0, ready.MustSync);
             Expect.Equal(commit > c.commit ? new HardState(5, 0, commit) : null, ready.HardState);
-            Expect.Equal((false, end), (ready.Messages.Single().Reject, ready.Messages[0].Index));
+            Expect.Equal((false, end), (ready.AllMessages().Single().Reject, ready.AllMessages()[0].Index));
         });
 
     [Fact, Trait("Rule", "6"), Trait("Rule", "16")]
@@ -152,7 +152,7 @@ public abstract class LogPairTests(bool preVote) : RaftTest(preVote)
                 (status.LastTerm, status.LastIndex));
             Expect.Equal(MessageText.Of(replaces ? c.members.State : Members), MessageText.Of(status.ConfState));
             Expect.Equal(replaces, ready.Snapshot is not null);
-            Expect.Equal((commit, commit), (node.Commit, ready.Messages.Single().Index));
+            Expect.Equal((commit, commit), (node.Commit, ready.AllMessages().Single().Index));
             Expect.Log(replaces ? [] : c.own.UpTo(commit), ready.CommittedEntries);
             Assert.False(node.Node.HasReady || node.Node.HasPendingSnapshot);
         });

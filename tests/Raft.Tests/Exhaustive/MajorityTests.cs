@@ -77,7 +77,7 @@ public abstract class MajorityTests(bool preVote) : RaftTest(preVote)
                 Expect.Equal(new SoftState(0, isPreVote ? RaftRole.PreCandidate : RaftRole.Candidate), ready.SoftState);
                 Expect.Messages(
                     ToOthers(c.members.Voters, isPreVote ? MessageType.PreVote : MessageType.Vote, []),
-                    ready.Messages);
+                    ready.AllMessages());
                 MessageType grant = isPreVote ? MessageType.PreVoteResponse : MessageType.VoteResponse;
                 Array.ForEach(c.members.Voters[1..], id => node.Step(node.From(id, grant).With(m => m.Term = 6)));
             }

@@ -15,6 +15,9 @@ internal static class Exchanges
         return message;
     }
 
+    /// <summary>The messages of a batch as they leave if its sync takes no time.</summary>
+    public static Message[] AllMessages(this Ready ready) => [.. ready.ImmediateMessages, .. ready.MessagesAfterSync];
+
     /// <summary>Delivers a message, and returns all that the node sends then.</summary>
     public static List<Message> Receive(this TestNode node, Message message)
     {

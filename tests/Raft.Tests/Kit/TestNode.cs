@@ -100,7 +100,7 @@ internal sealed class TestNode
         for (int batches = 0; Node.HasReady; batches++)
         {
             Assert.True(batches < 1000, "the node does not come to rest");
-            messages.AddRange(HandleReady().Messages);
+            messages.AddRange(HandleReady().AllMessages());
         }
 
         return messages;
@@ -112,7 +112,7 @@ internal sealed class TestNode
         Node.Campaign();
         if (Role == RaftRole.PreCandidate)
         {
-            Grant(HandleReady().Messages);
+            Grant(HandleReady().AllMessages());
         }
 
         Assert.Equal(RaftRole.Candidate, Role);
@@ -122,7 +122,7 @@ internal sealed class TestNode
     public List<Message> BecomeLeader()
     {
         BecomeCandidate();
-        Grant(HandleReady().Messages);
+        Grant(HandleReady().AllMessages());
         Assert.Equal(RaftRole.Leader, Role);
         return Drain();
     }
@@ -176,7 +176,7 @@ internal sealed class TestNodeOptions
 
     public ulong MaxCommittedSizePerReady { get; set; }
 
-    public ulong MaxUncommittedSize { get; set; } = 256 << 20;
+    public ulong MaxUnappliedBytes { get; set; } = 256 << 20;
 
     public int MaxInflightMessages { get; set; } = 65_536;
 
@@ -198,7 +198,7 @@ internal sealed class TestNodeOptions
         HeartbeatTicks = HeartbeatTicks,
         MaxSizePerMessage = MaxSizePerMessage,
         MaxCommittedSizePerReady = MaxCommittedSizePerReady,
-        MaxUncommittedSize = MaxUncommittedSize,
+        MaxUnappliedBytes = MaxUnappliedBytes,
         MaxInflightMessages = MaxInflightMessages,
         MaxInflightBytes = MaxInflightBytes,
         PreVote = PreVote,

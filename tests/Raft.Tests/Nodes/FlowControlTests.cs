@@ -89,7 +89,7 @@ public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
     [Fact, Trait("Rule", "28")]
     public void Proposals_beyond_the_uncommitted_bound_are_dropped_until_something_is_applied()
     {
-        TestNode leader = ReplicatingLeader(options => options.MaxUncommittedSize = 100);
+        TestNode leader = ReplicatingLeader(options => options.MaxUnappliedBytes = 100);
         Assert.Equal(RaftResult.Ok, leader.Propose(new string('a', 300)));
         Assert.Equal(RaftResult.ProposalDropped, leader.Propose("b"));
         Assert.Equal(RaftResult.Ok, leader.Propose(string.Empty));
@@ -103,7 +103,7 @@ public abstract class FlowControlTests(bool preVote) : RaftTest(preVote)
     [Fact, Trait("Rule", "28")]
     public void A_batch_is_taken_or_dropped_as_a_whole()
     {
-        TestNode leader = ReplicatingLeader(options => options.MaxUncommittedSize = 10);
+        TestNode leader = ReplicatingLeader(options => options.MaxUnappliedBytes = 10);
         leader.Propose("12345");
         ulong last = leader.Node.Status().LastIndex;
         Assert.Equal(RaftResult.ProposalDropped, leader.Propose("1", "2", "3456"));

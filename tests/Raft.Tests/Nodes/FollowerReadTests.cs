@@ -161,7 +161,7 @@ public abstract class FollowerReadTests(bool preVote) : RaftTest(preVote)
         leader.HandleWithoutSync();
         leader.Step(leader.From(2, MessageType.AppendResponse, 2));
         leader.Step(Request(2, 1));
-        Assert.Equal(1UL, Assert.Single(leader.HandleWithoutSync().Messages).Commit);
+        Assert.Equal(1UL, Assert.Single(leader.HandleWithoutSync().AllMessages()).Commit);
     }
 
     [Fact, Trait("Rule", "34")]

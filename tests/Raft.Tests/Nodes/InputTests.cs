@@ -14,7 +14,7 @@ public abstract class InputTests(bool preVote) : RaftTest(preVote)
         foreach (int type in (int[])[0, 1, 10, 11, 12, 19, 20, 21, 22, 23, 24])
         {
             var message = new Message { Type = (MessageType)type, From = 2, To = 1, Term = 1 };
-            Assert.Equal(RaftResult.StepLocalMessage, node.Step(message));
+            Assert.Equal(RaftResult.InvalidMessage, node.Step(message));
             Assert.False(node.Node.HasReady);
         }
     }

@@ -24,7 +24,7 @@ public abstract class SingleVoterTests(bool preVote) : RaftTest(preVote)
         Assert.Equal([2UL, 3UL, 4UL], ready.Entries.Select(entry => entry.Index));
         Assert.True(ready.MustSync);
         Assert.Empty(ready.CommittedEntries);
-        Assert.Empty(ready.Messages);
+        Assert.Empty(ready.AllMessages());
         Assert.Equal(1UL, node.Commit);
 
         node.AdvanceAndSync();

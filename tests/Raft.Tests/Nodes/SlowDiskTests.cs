@@ -31,10 +31,18 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
         node.Step(new Message { Type = MessageType.Heartbeat, From = 2, To = 1, Term = 1 });
         Ready ready = node.HandleWithoutSync();
         Assert.Single(ready.CommittedEntries);
-        Assert.Equal(
-            [MessageType.HeartbeatResponse, MessageType.AppendResponse],
-            ready.Messages.Select(message => message.Type));
-        Assert.Equal(1, ready.MessagesBeforeStorage);
+        Assert.Equal(MessageType.HeartbeatResponse, Assert.Single(ready.ImmediateMessages).Type);
+        Assert.Equal(MessageType.AppendResponse, Assert.Single(ready.MessagesAfterSync).Type);
+    }
+
+    [Fact, Trait("Rule", "5")]
+    public void Requests_for_votes_wait_for_the_sync()
+    {
+        TestNode node = NewNode(1, 1, 2, 3);
+        node.Node.Campaign();
+        Ready ready = node.HandleWithoutSync();
+        Assert.Empty(ready.ImmediateMessages);
+        Assert.Equal([2UL, 3UL], ready.MessagesAfterSync.Select(request => request.To));
     }
 
     /// <summary>CockroachDB 124440: an entry is replaced, and returns, while its first write is in progress.</summary>
@@ -48,7 +56,7 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
             node.Step(Entries.Append(node.Term + 2, node.Term + 1, 0, 0, 0, entry));
             Ready ready = node.HandleWithoutSync();
             Assert.Equal(Entries.TextOf(entry), Entries.TextOf(Assert.Single(ready.Entries)));
-            Assert.Equal((true, 0, 1), (ready.MustSync, ready.MessagesBeforeStorage, ready.Messages.Count));
+            Assert.Equal((true, 0, 1), (ready.MustSync, ready.ImmediateMessages.Count, ready.MessagesAfterSync.Count));
         }
 
         Assert.Equal("1/1", node.LogText);
@@ -87,7 +95,7 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
             Assert.Equal(("1/1 2/2", handedOut), (node.LogText, node.Node.LastHandedOutIndex));
             Assert.Equal((2UL, 2UL), (node.Node.Status().LastTerm, node.Node.Status().LastIndex));
             node.Step(Entries.Append(2, 3, 1, 3, 0));
-            Assert.True(node.HandleWithoutSync().Messages[^1].Reject);
+            Assert.True(node.HandleWithoutSync().AllMessages()[^1].Reject);
         }
     }
 
@@ -102,7 +110,7 @@ public abstract class SlowDiskTests(bool preVote) : RaftTest(preVote)
         node.SyncOldest();
         Assert.Equal(RaftRole.Leader, node.Role);
 
-        Assert.Equal(2, node.HandleWithoutSync().MessagesBeforeStorage);
+        Assert.Equal(2, node.HandleWithoutSync().ImmediateMessages.Count);
         node.Step(new Message { Type = MessageType.AppendResponse, From = 2, To = 1, Term = 1, Index = 1 });
         Assert.Equal(0UL, node.Commit);
         node.SyncOldest();

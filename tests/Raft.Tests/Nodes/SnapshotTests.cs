@@ -58,7 +58,7 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         Assert.Equal([1UL, 2UL, 3UL], follower.Node.Status().ConfState.Voters);
         follower.AdvanceAndSync();
         Assert.Equal(10UL, follower.Node.Status().Applied);
-        Assert.Equal((MessageType.AppendResponse, 10UL), ready.Messages.Select(message => (message.Type, message.Index)).Single());
+        Assert.Equal((MessageType.AppendResponse, 10UL), ready.AllMessages().Select(message => (message.Type, message.Index)).Single());
 
         follower.Step(Entries.Append(2, 4, 3, 10, 11, Entries.Of(11, 4)));
         follower.Drain();
@@ -82,7 +82,7 @@ public abstract class SnapshotTests(bool preVote) : RaftTest(preVote)
         follower.Step(Snapshot(9, 3, [2, 3]));
         Ready ready = follower.HandleReady();
         Assert.Null(ready.Snapshot);
-        Assert.Equal([2UL, 2UL], ready.Messages.Select(message => message.Index));
+        Assert.Equal([2UL, 2UL], ready.AllMessages().Select(message => message.Index));
         Assert.Equal("1/1 1/2 3/3", follower.LogText);
     }
 

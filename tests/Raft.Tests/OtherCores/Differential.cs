@@ -29,18 +29,18 @@ internal static class Differential
     }
 
     /// <summary>Describes the first difference between two bindings of <see cref="Record"/>, or returns null.</summary>
-    public static string? FindDifference(Func<int, bool, string[]> released, Func<int, bool, string[]> other, IEnumerable<int> seeds)
+    public static string? FindDifference(Func<int, bool, string[]> earlier, Func<int, bool, string[]> current, IEnumerable<int> seeds)
     {
-        foreach (int seed in seeds.Where(seed => released(seed, false)[0] != other(seed, false)[0]))
+        foreach (int seed in seeds.Where(seed => earlier(seed, false)[0] != current(seed, false)[0]))
         {
-            string[] expected = released(seed, true);
-            string[] actual = other(seed, true);
+            string[] expected = earlier(seed, true);
+            string[] actual = current(seed, true);
             int same = expected.AsSpan().CommonPrefixLength(actual);
             return $"""
                 {RandomWorldTests.SeedsVariable}={seed}-{seed} differs after:
                 {string.Join('\n', expected.Take(same).TakeLast(ContextLines))}
-                released core: {expected[same]}
-                other core:    {actual[same]}
+                earlier core: {expected[same]}
+                current core: {actual[same]}
                 """;
         }
 

@@ -3,32 +3,22 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Raft.Tests.OtherCores;
 
-[Trait(Needs.Trait, Needs.Time)]
+/// <summary>Checks that a refactoring of the core has changed no behaviour since a commit that the developer names.</summary>
 public sealed class DifferentialTests
 {
-    [Fact]
-    public async Task The_current_core_behaves_as_the_released_one()
-    {
-        Assert.SkipWhen(LongRun.IsQuick, LongRun.SkipMessage);
-        OtherCore released = await OtherCore.ReleasedAsync();
-        int worlds = LongRun.Count(quick: 0, medium: 1000, large: 20_000);
-        Assert.NotEqual(CoreModule(), released.Bind(CoreModule)());
-
-        string? difference = Differential.FindDifference(
-            released.Bind(Differential.Record), Differential.Record, SeedRange.Of(RandomWorldTests.SeedsVariable, worlds));
-
-        Assert.True(difference is null, difference);
-    }
+    private const string CommitVariable = "WEBETCD_RAFT_COMMIT";
 
     [Fact]
-    public async Task Both_cores_treat_arbitrary_inputs_alike()
+    public async Task The_current_core_behaves_as_that_of_the_named_commit()
     {
-        Assert.SkipWhen(LongRun.IsQuick, LongRun.SkipMessage);
-        OtherCore released = await OtherCore.ReleasedAsync();
-        int runs = LongRun.Count(quick: 0, medium: 5000, large: 100_000);
+        string commit = Environment.GetEnvironmentVariable(CommitVariable) ?? "";
+        Assert.SkipWhen(commit.Length == 0, $"{CommitVariable} names no commit to compare with");
+        OtherCore earlier = await OtherCore.OfCommitAsync(commit);
+        Assert.NotEqual(CoreModule(), earlier.Bind(CoreModule)());
+        IEnumerable<int> seeds = SeedRange.Of(RandomWorldTests.SeedsVariable, 2000);
 
-        string? difference = Differential.FindDifference(
-            released.Bind(LoneMember.Record), LoneMember.Record, SeedRange.Of(RandomWorldTests.SeedsVariable, runs));
+        string? difference = Differential.FindDifference(earlier.Bind(Differential.Record), Differential.Record, seeds)
+            ?? Differential.FindDifference(earlier.Bind(LoneMember.Record), LoneMember.Record, seeds);
 
         Assert.True(difference is null, difference);
     }

@@ -71,12 +71,6 @@ public sealed class InjectedBugTests(ITestOutputHelper output)
             Assert.StartsWith(bug.Invariant, violation, StringComparison.Ordinal);
         }
 
-        OtherCore released = await OtherCore.ReleasedAsync();
-        string? difference = Differential.FindDifference(
-            released.Bind(Differential.Record), broken.Bind(Differential.Record), Enumerable.Range(1, MaxWorlds));
-        output.WriteLine($"differential test: {difference}");
-        Assert.NotNull(difference);
-
         Exception? failure = Record.Exception(broken.Bind(CheckWorlds));
         output.WriteLine($"random worlds: {failure?.Message}");
         Assert.Contains(failure?.InnerException?.GetType().Name, (string?[])["InvariantViolationException", "RaftInvariantException"]);

@@ -31,7 +31,7 @@ internal sealed class LoneMember
             PreVote = Chance(50),
             ElectionTicks = OneOf(2, 4),
             MaxMessageBytes = OneOf(1UL, 1UL << 20),
-            MaxUncommittedBytes = OneOf(0UL, 0UL, 20UL),
+            MaxUnappliedBytes = OneOf(0UL, 0UL, 20UL),
         };
         Recovered start = settings.FirstDiskOf(Id).Recover(usesStartCommit: false);
         _log = start.Log;
@@ -75,7 +75,7 @@ internal sealed class LoneMember
     private (string Name, Action Give) DrawInput(RaftStatus status, ulong other) => _random.Next(100) switch
     {
         < 5 => ("tick", _node.Tick),
-        < 8 => ("campaign", () => Note(_node.Campaign())),
+        < 8 => ("campaign", _node.Campaign),
         < 15 => ("read", () => _node.ReadIndex(BitConverter.GetBytes(_random.Next()))),
         < 19 => ("propose", () => Note(_node.Propose([new byte[Chance(3) ? 70_000 : 4]]))),
         < 21 => ("propose a change", () => Note(_node.ProposeConfChange(DrawChange(other)))),
@@ -89,12 +89,12 @@ internal sealed class LoneMember
         36 or 37 => ("checkpoint", () => _log.RecordSnapshot(status.Applied, status.ConfState)),
         38 or 39 => ("compact", () => _log.DropThrough(status.Applied)),
         40 when Chance(5) => ("detach", _node.Detach),
+        41 when Chance(20) => ("resign", _node.Resign),
+        42 when Chance(20) => ("delay campaigns", () => _node.DelayCampaigns(_random.Next(9))),
         _ => ("receive", () => Receive(DrawMessage(status, other))),
     };
 
-    /// <summary>Decodes the change from its stored form, because the released core has another constructor.</summary>
-    private ConfChange DrawChange(ulong id) =>
-        ConfChange.Decode(EntryType.ConfChangeV2, [0x12, 4, 0x08, OneOf<byte>(0, 0, 0, 1, 2, 3), 0x10, (byte)id]);
+    private ConfChange DrawChange(ulong id) => new((ConfChangeType)OneOf(0, 0, 0, 1, 2, 3), id);
 
     private Message DrawMessage(RaftStatus status, ulong sender)
     {
@@ -144,17 +144,7 @@ internal sealed class LoneMember
     private void Finish(Ready ready)
     {
         _transcript.Add(ready);
-        if (WorldMember.OwnerAppends)
-        {
-            if (ready.Snapshot is { } snapshot)
-            {
-                _log.RestartAt(snapshot);
-            }
-
-            _log.Write(ready.Entries);
-        }
-
-        if (ready.Messages.LastOrDefault(m => m is { Type: MessageType.Heartbeat, Context.Length: > 0 }) is { } beat)
+        if (ready.AllMessages().LastOrDefault(m => m is { Type: MessageType.Heartbeat, Context.Length: > 0 }) is { } beat)
         {
             _lastRead = BitConverter.ToUInt64(beat.Context.Span);
         }

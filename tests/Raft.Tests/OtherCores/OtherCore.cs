@@ -15,9 +15,7 @@ internal sealed record SourceEdit(string File, string Before, string After);
 /// </summary>
 internal sealed class OtherCore : AssemblyLoadContext
 {
-    private const string ReleasedCommit = "8f37c109";
     private const string Sources = "src/Raft";
-    private const string Adapter = "tests/Raft.Tests/OtherCores/ReleasedEntryStore.cs";
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(10);
 
@@ -38,24 +36,6 @@ internal sealed class OtherCore : AssemblyLoadContext
         </Project>
         """;
 
-    /// <summary>The released node set this switch, which no longer exists. It left the others at their defaults.</summary>
-    private static readonly SourceEdit ReleasedSettings =
-        new("RaftConfig.cs", "StepDownOnRemoval { get; init; }", "StepDownOnRemoval => true;");
-
-    /// <summary>The tests are compiled against these properties. The released core reads all three from its store.</summary>
-    private static readonly SourceEdit ReleasedStorage = new(
-        "RaftConfig.cs",
-        "public required ILogStorage Storage { get; init; }",
-        """
-        public EntryStore Log { get; init; }
-        public HardState HardState { get; init; }
-        public ConfState Members { get; init; }
-        public ILogStorage Storage => Log.With(HardState);
-        """);
-
-    private static readonly Lazy<Task<OtherCore>> Released =
-        new(() => BuildAsync(ExtractReleaseAsync, ReleasedSettings, ReleasedStorage));
-
     private readonly Assembly _tests;
 
     private OtherCore(Stream core)
@@ -65,7 +45,7 @@ internal sealed class OtherCore : AssemblyLoadContext
         _tests = LoadFromAssemblyPath(typeof(OtherCore).Assembly.Location);
     }
 
-    public static Task<OtherCore> ReleasedAsync() => Released.Value;
+    public static Task<OtherCore> OfCommitAsync(string commit) => BuildAsync(folder => ExtractAsync(commit, folder));
 
     public static Task<OtherCore> CurrentWithAsync(SourceEdit edit) => BuildAsync(CopyCurrentAsync, edit);
 
@@ -101,15 +81,12 @@ internal sealed class OtherCore : AssemblyLoadContext
         }
     }
 
-    private static async Task ExtractReleaseAsync(string folder)
+    private static async Task ExtractAsync(string commit, string folder)
     {
         string archive = Path.Combine(folder, "sources.tar");
-        string? error = Path.Exists(Path.Combine(SolutionFolder.Path, ".git"))
-            ? await RunAsync("git", "archive", "--output", archive, $"{ReleasedCommit}:{Sources}")
-            : "this is no git checkout";
-        Assert.SkipWhen(error is not null, $"needs the commit {ReleasedCommit}: {error}");
+        string? error = await RunAsync("git", "archive", "--output", archive, $"{commit}:{Sources}");
+        Assert.True(error is null, $"cannot read the commit {commit}: {error}");
         await TarFile.ExtractToDirectoryAsync(archive, folder, overwriteFiles: false);
-        File.Copy(Path.Combine(SolutionFolder.Path, Adapter), Path.Combine(folder, Path.GetFileName(Adapter)));
     }
 
     private static Task CopyCurrentAsync(string folder)

@@ -40,7 +40,7 @@ internal sealed class ScriptedCluster
         {
             "log-level" => () => _isOutputOff = command.Arguments is ["none"],
             "add-nodes" => () => AddMembers(command),
-            "campaign" => () => Record(Member().Core.Campaign()),
+            "campaign" => () => Member().Core.Campaign(),
             "propose" => () => Record(Member().Core.Propose([Encoding.UTF8.GetBytes(command.Arguments[1])])),
             "propose-conf-change" => () => ProposeChange(Member(), command),
             "report-unreachable" => () => Member().Core.ReportUnreachable(command.Number(1)),
@@ -135,7 +135,7 @@ internal sealed class ScriptedCluster
         Record(Topic.Installed, member, batch.Snapshot is { } snapshot ? [SnapshotFact.Of(snapshot.Metadata)] : []);
         Record(Topic.Stored, member, batch.Entries.Select(EntryFact.Of));
         Record(Topic.Applied, member, batch.CommittedEntries.Select(EntryFact.Of));
-        foreach (Message message in batch.Messages)
+        foreach (Message message in batch.AllMessages())
         {
             Send(message);
         }

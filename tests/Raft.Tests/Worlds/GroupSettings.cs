@@ -19,7 +19,7 @@ internal sealed record GroupSettings(int Voters, int Learners = 0, int Spares = 
 
     public ulong MaxApplyBytes { get; init; } = 1 << 20;
 
-    public ulong MaxUncommittedBytes { get; init; }
+    public ulong MaxUnappliedBytes { get; init; }
 
     public ulong MaxInflightBytes { get; init; }
 
@@ -56,7 +56,7 @@ internal sealed record GroupSettings(int Voters, int Learners = 0, int Spares = 
         HeartbeatTicks = HeartbeatTicks,
         MaxSizePerMessage = MaxMessageBytes,
         MaxCommittedSizePerReady = MaxApplyBytes,
-        MaxUncommittedSize = MaxUncommittedBytes,
+        MaxUnappliedBytes = MaxUnappliedBytes,
         MaxInflightBytes = MaxInflightBytes,
         MaxInflightMessages = 4,
     };

@@ -9,6 +9,9 @@ internal enum InputKind
     /// <summary>Time passes until the election timer ends. A leader has no such timer.</summary>
     Timeout,
     Campaign,
+
+    /// <summary>The ticks by which the member delays its campaigns from now on, in any role.</summary>
+    Resign,
     Receive,
 
     /// <summary>The message arrives when the leader has been silent for the shortest election timeout.</summary>

@@ -36,7 +36,7 @@ internal sealed class RandomWorld
             MaxMessageBytes = messageBytes,
             MaxInflightBytes = OneOf(0UL, messageBytes),
             MaxApplyBytes = OneOf(0UL, 30UL, 1UL << 20),
-            MaxUncommittedBytes = OneOf(0UL, 0UL, 40UL),
+            MaxUnappliedBytes = OneOf(0UL, 0UL, 40UL),
             WaitsInElections = Chance(50),
         };
         Members = [.. GroupSettings.Ids(1, Settings.Size).Select(id => new WorldMember(id, Settings, transcript))];
@@ -124,6 +124,7 @@ internal sealed class RandomWorld
             < 250 when _changesMembers => new Input(
                 OneOf(InputKind.AddVoter, InputKind.AddVoter, InputKind.AddLearner, InputKind.Remove, InputKind.Update), other),
             < 600 when !_hangingDisks.Contains(member.Id) => new Input(InputKind.Sync, _random.Next(1, 5)),
+            >= 997 => new Input(InputKind.Resign, 3 * other),
             _ => null,
         };
     }

@@ -13,8 +13,8 @@ internal sealed class Transcript(bool keepsLines) : IRaftTrace
     public List<string>? Lines { get; } = keepsLines ? [] : null;
 
     /// <summary>Sorted by receiver, because only the order for each receiver is specified.</summary>
-    public static IEnumerable<(Message Message, bool IsPromise)> MessagesOf(Ready ready) => ready.Messages
-        .Select((message, position) => (message, position >= ready.MessagesBeforeStorage))
+    public static IEnumerable<(Message Message, bool IsPromise)> MessagesOf(Ready ready) => ready.AllMessages()
+        .Select((message, position) => (message, position >= ready.ImmediateMessages.Count))
         .OrderBy(item => item.message.To);
 
     public static string Describe(Message message) =>

@@ -14,16 +14,9 @@ internal sealed class Output
     public List<(int Number, ulong Index)> Reads { get; } = [];
 }
 
-/// <summary>
-/// Owns a core as the node does, and waits for its disk by the node's <see cref="LogRules"/>.
-/// It uses only the public interface that the released core has too, so that it runs on both.
-/// </summary>
+/// <summary>Owns a core as the node does, and waits for its disk by the node's <see cref="LogRules"/>.</summary>
 internal sealed class WorldMember
 {
-    /// <summary>The released core only reads its store, and relies on its owner to append each batch to it.</summary>
-    public static readonly bool OwnerAppends =
-        typeof(RaftNode).Assembly.GetType("WebEtcd.Raft.ILogStorage") is not null;
-
     private readonly LogRules _rules;
     private readonly GroupSettings _settings;
     private readonly Transcript? _transcript;
@@ -91,7 +84,7 @@ internal sealed class WorldMember
     {
         Recovered start = Disk.Recover(_settings.UsesStartCommit);
         (_store, _, SnapshotMetadata checkpoint) = start;
-        Log = OwnerAppends ? _store : Disk.Recover(_settings.UsesStartCommit).Log;
+        Log = Disk.Recover(_settings.UsesStartCommit).Log;
         _node = new RaftNode(_settings.ConfigOf(Id, start, checkpoint.Index, _random, _transcript));
         State = new MemberState(Id, _node.HardState, RaftRole.Follower, checkpoint.Index, checkpoint.ConfState);
         _waiting = null;
@@ -108,7 +101,8 @@ internal sealed class WorldMember
             _ when WaitsForDisk => throw new InvalidOperationException($"{Id} waits for its disk, and got {input}"),
             InputKind.Tick => () => Tick(input.Number),
             InputKind.Timeout => TimeOut,
-            InputKind.Campaign => () => Note(_node.Campaign()),
+            InputKind.Campaign => _node.Campaign,
+            InputKind.Resign => () => Resign(input.Number),
             InputKind.Receive => () => Step(input.Message!),
             InputKind.ReceiveLate => () => StepLate(input.Message!),
             InputKind.Propose => () => Propose(input),
@@ -136,6 +130,12 @@ internal sealed class WorldMember
         {
             _node.Tick();
         }
+    }
+
+    private void Resign(int delayTicks)
+    {
+        _node.Resign();
+        _node.DelayCampaigns(delayTicks);
     }
 
     private void TimeOut()
@@ -176,9 +176,7 @@ internal sealed class WorldMember
         Note(_node.Propose([.. Enumerable.Repeat<ReadOnlyMemory<byte>>(payload, input.Payloads)]));
     }
 
-    /// <summary>Decodes the change from its stored form, because the released core has another constructor.</summary>
-    private void Propose(ConfChangeType type, ulong id) =>
-        Note(_node.ProposeConfChange(ConfChange.Decode(EntryType.ConfChangeV2, [0x12, 4, 0x08, (byte)type, 0x10, (byte)id])));
+    private void Propose(ConfChangeType type, ulong id) => Note(_node.ProposeConfChange(new ConfChange(type, id)));
 
     private void Note(RaftResult result) => _transcript?.Add("result", (ulong)result);
 
@@ -247,7 +245,7 @@ internal sealed class WorldMember
     {
         foreach ((Message message, bool isPromise) in Transcript.MessagesOf(ready))
         {
-            if (!_rules.Holds(message, isPromise) || !Disk.TryHold(message))
+            if (!isPromise || !Disk.TryHold(message))
             {
                 output.Messages.Add(message);
             }

@@ -38,6 +38,8 @@ public sealed class LeaderChecksTests
     [Theory]
     [InlineData(LateCommitsState.BudgetSpent, true)]
     [InlineData(LateCommitsState.NoOtherQuorum, true)]
+    [InlineData(LateCommitsState.OthersCatchUp, true)]
+    [InlineData(LateCommitsState.TurnedOff, true)]
     [InlineData((LateCommitsState)99, true)]
     [InlineData(LateCommitsState.Resigning, false)]
     [InlineData(LateCommitsState.SlowDisks, false)]
@@ -50,7 +52,7 @@ public sealed class LeaderChecksTests
         Assert.Equal(isNamed ? "Leader n1 does not commit in time" : null, late?.Title);
 
         // Without another quorum, the link of the one follower may be the cause.
-        Assert.Equal(state == LateCommitsState.BudgetSpent, run.Finding is null);
+        Assert.Equal(state is LateCommitsState.BudgetSpent or LateCommitsState.TurnedOff, run.Finding is null);
     }
 
     private static IEnumerable<Finding> FindingsOf(ClusterView view) =>

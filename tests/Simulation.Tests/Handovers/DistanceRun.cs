@@ -28,7 +28,7 @@ internal sealed class DistanceRun
         World = new SimulatedWorld(seed, settings, new Tampering())
         {
             HandoverRules = rules ?? new HandoverRules(isOn: true),
-            ResignationRules = resignationRules ?? new ResignationRules(),
+            ResignationRules = resignationRules ?? new ResignationRules(isOn: true),
         };
         World.Distances.RoundTripUs = (from, to) => _sites.GetValueOrDefault(from) == _sites.GetValueOrDefault(to) ? 0 : FarUs;
         Check = new HandoverCheck(World);

@@ -121,6 +121,19 @@ public sealed class ResignationTests
     }
 
     [Fact]
+    public void A_leader_that_may_not_resign_stays_and_is_named_with_the_next_step()
+    {
+        DistanceRun run = Settled(3, rules: new ResignationRules(isOn: false));
+        SimulatedMember bad = run.Leader;
+        run.Throttle(6, bad);
+        run.Pass(45);
+        Assert.Same(bad, run.Leader);
+        Finding finding = AwaitLateFinding(run);
+        Assert.Contains("--auto-leader-moves=false", finding.Cause, StringComparison.Ordinal);
+        Assert.Contains($"restart n{bad.Id}", finding.NextStep, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_resignation_without_a_quorum_is_found() =>
         AssertFound("the others are no quorum", () => ThrottleWithoutOneVoter(Settled(3, rules: new WithoutQuorum())));
 
@@ -145,7 +158,7 @@ public sealed class ResignationTests
 
     [Fact]
     public void The_invariants_hold_among_random_faults_after_a_resignation() =>
-        Assert.All(Enumerable.Range(101, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
+        Assert.All(Enumerable.Range(SeedRange.First, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
         {
             DistanceRun run = Settled(voters: seed % 2 == 0 ? 5 : 3, seed);
             Resign(run);
@@ -174,7 +187,7 @@ public sealed class ResignationTests
 
     private static void Overload(DistanceRun run, int seconds)
     {
-        run.Throttle(6, [.. run.World.Members.Values]);
+        run.Throttle(8, [.. run.World.Members.Values]);
         run.Pass(seconds);
     }
 
@@ -204,13 +217,13 @@ public sealed class ResignationTests
         Assert.Contains(fault, Assert.Throws<InvalidOperationException>(scenario).Message, StringComparison.Ordinal);
 
     /// <summary>Injected bug: each leader that commits late resigns.</summary>
-    private sealed class WithoutBudget : ResignationRules
+    private sealed class WithoutBudget() : ResignationRules(isOn: true)
     {
-        protected override bool HasBudget(HandoverFacts facts, ulong[] voters) => true;
+        protected override bool HasBudget(HandoverFacts facts, ulong[] voters, bool hasLasted) => true;
     }
 
     /// <summary>Injected bug: a leader resigns although the others need it.</summary>
-    private sealed class WithoutQuorum : ResignationRules
+    private sealed class WithoutQuorum() : ResignationRules(isOn: true)
     {
         protected override bool FormQuorum(MemberView[] members, int quorum) => true;
     }

@@ -10,8 +10,7 @@ namespace WebEtcd.Simulation.Tests.Plants;
 /// <param name="isOwn">Whether it is the leader's acknowledgement to itself, or that of a follower.</param>
 internal sealed class EarlyAcknowledgements(bool isOwn) : LogRules
 {
-    public override bool Holds(Message message, bool isPromise) =>
-        base.Holds(message, isPromise) && !(message.Type == MessageType.AppendResponse && (message.To == message.From) == isOwn);
+    public override bool Holds(Message promise) => !(promise.Type == MessageType.AppendResponse && (promise.To == promise.From) == isOwn);
 }
 
 /// <summary>Planted bug: a member goes on where it has to wait for its disk.</summary>
@@ -28,7 +27,7 @@ internal class SkippedWait(DiskWait skipped) : LogRules
 /// <summary>Planted bug: a candidate asks for votes before its term is on its disk.</summary>
 internal sealed class EarlyCampaigns() : SkippedWait(DiskWait.Election)
 {
-    public override bool Holds(Message message, bool isPromise) => isPromise;
+    public override bool Holds(Message promise) => promise.Type is not (MessageType.Vote or MessageType.PreVote);
 }
 
 /// <summary>Planted bug: a commit index waits for the sync of a later batch, however long that takes.</summary>

@@ -24,7 +24,8 @@ public sealed class SlowLeaderTests
     [InlineData(3)]
     [InlineData(5)]
     public void A_slow_disk_soon_leads_no_more_and_leadership_then_stays(int members) =>
-        Assert.All(Enumerable.Range(1, LongRun.Count(quick: 1, medium: 2, large: 5)), seed => Assert.Null(Judge(members, seed, new Tampering())));
+        Assert.All(
+            Enumerable.Range(SeedRange.First, LongRun.Count(quick: 1, medium: 2, large: 5)), seed => Assert.Null(Judge(members, seed, new Tampering())));
 
     [Theory]
     [InlineData(3)]

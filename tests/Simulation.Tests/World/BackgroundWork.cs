@@ -42,6 +42,16 @@ internal sealed class BackgroundWork(SimulatedWorld world, MemberLife life)
         life.Threads.Run(() => SweepProposalsAsync(s_rareSweepInterval));
     }
 
+    /// <summary>Starts the work of a member that has a transport of its own, and no watchers and compactions.</summary>
+    public void StartWithoutTransport()
+    {
+        _scheduler.Every(2 * WorldSettings.Second, () => Announce($"n{life.Member.Id}"));
+        life.Threads.Run(ExpireLeasesAsync);
+        life.Threads.Run(CheckpointLeasesAsync);
+        life.Threads.Run(() => SweepProposalsAsync(s_rareSweepInterval));
+        StartHandover();
+    }
+
     private async void CompareDisksAsync()
     {
         while (true)

@@ -150,6 +150,7 @@ internal sealed class MemberLife : IProcess
             ReadRules = world.Tampering.ReadRules,
             LeaseTimes = world.Tampering.LeaseTimesOf(options.Raft.ElectionTimeoutMs),
         };
+        seams = world.Adjust(seams, member);
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)
             : NodeRuntime.Open(options, seams, directory, start, failStop, NullLoggerFactory.Instance);

@@ -6,7 +6,7 @@ using WebEtcd.Shared.Errors;
 namespace WebEtcd.Simulation.Tests.World;
 
 /// <summary>The transport of one life of a member. It passes messages to the simulated network, addressed to the host in the peer's URL.</summary>
-internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdentity self, IPeerHandler handler) : IPeerTransport
+internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdentity self, IPeerHandler handler) : IPeerTransport
 {
     /// <summary>A link counts as lost when the peer has accepted no greeting for this long.</summary>
     private const long SilenceUs = 3 * WorldSettings.Second;
@@ -21,13 +21,13 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
 
     public PeerIdentity Self => self;
 
-    public IReadOnlyList<PeerLinkView> Links => world.Settings.NoticesLostLinks ? [.. Peers.Select(ViewOf)] : [];
+    public virtual IReadOnlyList<PeerLinkView> Links => world.Settings.NoticesLostLinks ? [.. Peers.Select(ViewOf)] : [];
 
     /// <summary>The peers that this member connects to, in order.</summary>
     public IReadOnlyList<ulong> Peers { get; private set; } = [];
 
     /// <summary>Unless the settings say otherwise, true for every peer: a member does not notice that a link loses its messages.</summary>
-    public bool IsConnected(ulong memberId) => _addresses.ContainsKey(memberId) && (!world.Settings.NoticesLostLinks || IsLinkUp(memberId));
+    public virtual bool IsConnected(ulong memberId) => _addresses.ContainsKey(memberId) && (!world.Settings.NoticesLostLinks || IsLinkUp(memberId));
 
     /// <summary>The host at which a peer answers, or else that of its last URL; 0 for a member that is no peer, or if that URL leads nowhere.</summary>
     public ulong HostOf(ulong memberId)
@@ -80,7 +80,7 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
     public void OnRefused(ulong memberId, HelloAnswer answer) => _refusals[memberId] = HelloValidator.RefusalOf(answer);
 
     /// <summary>The host of a peer refuses connections.</summary>
-    public void OnEnded(ulong memberId)
+    public virtual void OnEnded(ulong memberId)
     {
         if (_links.TryGetValue(memberId, out Link? link))
         {
@@ -90,13 +90,13 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
         Handler.ReportEnded(memberId);
     }
 
-    public void SetPeers(IReadOnlyList<PeerAddress> peers)
+    public virtual void SetPeers(IReadOnlyList<PeerAddress> peers)
     {
         _addresses = peers.DistinctBy(peer => peer.MemberId).ToDictionary(peer => peer.MemberId, peer => peer.Urls.Select(url => url.Host).ToArray());
         Peers = [.. _addresses.Keys.Where(peer => peer != self.MemberId).Order()];
     }
 
-    public void Send(IReadOnlyList<Message> messages)
+    public virtual void Send(IReadOnlyList<Message> messages)
     {
         foreach (Message message in messages)
         {
@@ -107,12 +107,12 @@ internal sealed class PeerPort(SimulatedWorld world, SimulatedMember member, Pee
         }
     }
 
-    public Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
+    public virtual Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
         member.Life is { } life && _addresses.ContainsKey(memberId)
             ? world.Network.Calls.CallAsync(life, HostOf(memberId), Hello(memberId), method, request, cancellation)
             : Task.FromException<ReadOnlyMemory<byte>>(new EtcdException(EtcdErrors.TimeoutDueToConnectionLost));
 
-    public void DiscardUnsent(string reason) => world.Network.DiscardBacklog(member.Id);
+    public virtual void DiscardUnsent(string reason) => world.Network.DiscardBacklog(member.Id);
 
     public void SetBlocked(ulong memberId, bool inbound, bool outbound) => throw new NotSupportedException();
 

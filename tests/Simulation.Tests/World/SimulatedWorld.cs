@@ -42,7 +42,7 @@ internal class SimulatedWorld
 
     public HandoverRules HandoverRules { get; init; } = new(isOn: true);
 
-    public ResignationRules ResignationRules { get; init; } = new();
+    public ResignationRules ResignationRules { get; init; } = new(isOn: true);
 
     public Scheduler Scheduler { get; }
 
@@ -58,7 +58,7 @@ internal class SimulatedWorld
 
     public History History { get; }
 
-    public Overseer Overseer { get; }
+    public Overseer Overseer { get; protected init; }
 
     public WorldEvents Events { get; } = new();
 
@@ -73,6 +73,9 @@ internal class SimulatedWorld
 
     /// <summary>The checks of the cluster that a life belongs to.</summary>
     public virtual Overseer OverseerOf(MemberLife life) => Overseer;
+
+    /// <summary>Lets a kind of world replace the dependencies of a member that starts.</summary>
+    public virtual NodeEnvironment Adjust(NodeEnvironment environment, SimulatedMember member) => environment;
 
     public virtual void StartBackgroundWork(MemberLife life) => new BackgroundWork(this, life).Start();
 

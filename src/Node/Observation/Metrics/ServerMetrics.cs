@@ -110,6 +110,10 @@ internal sealed class ServerMetrics(
             "etcd_server_proposals_failed_total",
             "Proposals of this member that were dropped, cancelled or not applied in time.",
             () => proposals.Failed);
+        yield return MetricFamily.Counter(
+            "webetcd_apply_backlog_refused_total",
+            "Requests that this member refused because too many committed entries were not applied yet.",
+            consensus.BacklogRefusals);
     }
 
     private IEnumerable<MetricFamily> Promotions()
