@@ -1,0 +1,139 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Security;
+using WebEtcd.Node.Services;
+using WebEtcd.Raft;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Simulation.Tests.World;
+using WebEtcd.StateMachine.Membership;
+
+namespace WebEtcd.Simulation.Tests.Moves;
+
+/// <summary>Removes members with the product's service, under writes. The links have 10 Mbit/s, and n1 leads.</summary>
+public sealed class LeaderRemovalTests
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_leader_of_two_hands_over_and_either_member_reports_the_removal(ulong asked)
+    {
+        MoveWorld world = Loaded(voters: 2);
+
+        Task<MemberRemoveResponse> removal = Remove(world, asked, removed: 1);
+
+        Assert.Equal([2UL], ResultOf(removal).Members.Select(member => member.ID));
+        ExpectAlone(world, survivor: 2);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_follower_of_two_is_removed_without_an_election(ulong asked)
+    {
+        MoveWorld world = Loaded(voters: 2);
+        ulong term = world.Leader!.Raft.HardState.Term;
+
+        Assert.Equal([1UL], ResultOf(Remove(world, asked, removed: 2)).Members.Select(member => member.ID));
+
+        ExpectAlone(world, survivor: 1);
+        Assert.Equal(term, world.Leader!.Raft.HardState.Term);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_link_that_is_too_busy_for_the_handover_refuses_the_removal_until_it_is_free(ulong asked)
+    {
+        MoveWorld world = Loaded(voters: 2, new Fault(FaultKind.Import, Host: 1, From: 35, Until: 50, Size: 24));
+
+        Task<MemberRemoveResponse> removal = Remove(world, asked, removed: 1);
+
+        EtcdError error = Assert.IsType<EtcdException>(removal.Exception?.InnerException).Error;
+        Assert.Equal((EtcdErrors.Unhealthy.Code, EtcdErrors.Unhealthy.Message), (error.Code, error.Message));
+        Assert.Contains("did not finish in time", error.Detail, StringComparison.Ordinal);
+        world.RunFor(15 * WorldSettings.Second);
+        Assert.All(world.Members.Values, member => Assert.Equal([1UL, 2UL], member.Life!.Raft.Membership.Voters));
+
+        Assert.Single(ResultOf(Remove(world, asked, removed: 1)).Members);
+        ExpectAlone(world, survivor: 2);
+    }
+
+    [Fact]
+    public void A_removal_that_an_earlier_release_forwards_starts_a_transfer_and_is_repeated_in_the_next_term()
+    {
+        MoveWorld world = Loaded(voters: 2);
+        MemberLife follower = world.Members[2].Life!;
+        var change = MembershipChange.OfId(MembershipChangeKind.Remove, 1);
+        Proposal proposal = follower.Runtime.Consensus.Tracker.RegisterChange(change, ConfChangeType.RemoveNode, CancellationToken.None);
+
+        MoveWorld.Post(follower, node =>
+        {
+            proposal.Term = node.HardState.Term;
+            node.ProposeConfChange(proposal.Change!);
+        });
+
+        world.RunUntil(() => follower.IsLeader);
+        Assert.Equal([1UL, 2UL], follower.Raft.Membership.Voters);
+        ExpectAlone(world, survivor: 2);
+    }
+
+    [Fact]
+    public void The_leader_of_three_is_removed_without_a_transfer()
+    {
+        MoveWorld world = Loaded(voters: 3);
+
+        Assert.Equal(2, ResultOf(Remove(world, asked: 1, removed: 1)).Members.Count);
+
+        world.RunUntil(() => world.Leader is not null);
+        Assert.Equal(0UL, world.Leader!.Runtime.Consensus.State.TransferTerm);
+    }
+
+    private static MoveWorld Loaded(int voters, params Fault[] faults)
+    {
+        var plan = new MovePlan([.. Enumerable.Repeat(new HostPlan(1_250_000, RoundTripMs: 15), voters)], faults)
+        {
+            PutsPerSecond = 10,
+            ClientHosts = [1, 2],
+        };
+        var world = new MoveWorld(plan, Variant.Product, seed: 1);
+        world.Found();
+        new MoveClients(world, new Outcome(plan)).Start();
+        world.RunFor(MovePlan.CalmEnd * WorldSettings.Second);
+        Assert.Equal(1UL, world.Leader?.MemberId);
+        return world;
+    }
+
+    /// <summary>Returns the call when it has ended.</summary>
+    private static Task<MemberRemoveResponse> Remove(MoveWorld world, ulong asked, ulong removed)
+    {
+        MemberLife life = world.Members[asked].Life!;
+        NodeRuntime node = life.Runtime;
+        ConsensusParts consensus = node.Consensus;
+        ClusterOptions options = NodeSizes.Options(world.Settings).Cluster;
+        var service = new ClusterService(
+            life.State, consensus.Reads, consensus.Tracker, consensus.Inbox, node.Headers,
+            new ReconfigurationCheck(life.State, life.Port, node.Identity, life.Member.Time, options),
+            new LeaderCalls(life.Port, consensus.State, node.Clock, node.Identity),
+            MoveWorld.TransferOf(life), consensus.State, life.Services.Learners, life.Services.Gate,
+            new Authorizer(life.State.Auth, node.Tokens), node.Clock, node.Meters, options, NullLogger<ClusterService>.Instance);
+        Task<MemberRemoveResponse>? call = null;
+        life.Enter(() => life.Threads.Run(() => call = service.MemberRemoveAsync(new MemberRemoveRequest { ID = removed }, CallContext.None).AsTask()));
+        world.RunUntil(() => call is { IsCompleted: true });
+        return call!;
+    }
+
+    private static MemberRemoveResponse ResultOf(Task<MemberRemoveResponse> ended) => ended.GetAwaiter().GetResult();
+
+    private static void ExpectAlone(MoveWorld world, ulong survivor)
+    {
+        world.RunFor(3 * WorldSettings.Second);
+        Assert.All(world.Members.Values, member => Assert.Equal(member.Id == survivor, member.IsUp));
+        MemberLife life = world.Members[survivor].Life!;
+        ulong commit = life.Raft.HardState.Commit;
+        world.RunUntil(() => life.Raft.HardState.Commit > commit);
+    }
+}
