@@ -1,5 +1,4 @@
 using System.Text;
-using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
