@@ -24,6 +24,9 @@ public static class MemberNames
     public static string InSentence(ClusterView view, ulong id) =>
         view.Members is [{ Name: DefaultName } only] && only.MemberId == id ? ThisNode : Of(view, id);
 
+    /// <summary>Like <see cref="InSentence"/>, but shortened, for a text that names members in every sentence.</summary>
+    public static string LabelInSentence(ClusterView view, ulong id) => InSentence(view, id) == ThisNode ? ThisNode : LabelOf(view, id);
+
     /// <summary>Capitalizes "this node" at the start of a text. Names keep their case.</summary>
     public static string Sentence(string text) => text.StartsWith(ThisNode, StringComparison.Ordinal) ? "T" + text[1..] : text;
 

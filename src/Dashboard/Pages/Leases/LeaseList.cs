@@ -103,7 +103,8 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
             long? named = address.Lease ?? (address == address.FirstPage ? LeasesAddress.ParseId(address.Find) : null);
             long[] ids = isHeld() && Rows is not null ? [.. Rows.Select(row => row.Id)] : [.. _page?.Ids ?? []];
             ids = named is { } id && !ids.Contains(id) ? [id, .. ids] : ids;
-            LeaseRow?[] read = await Task.WhenAll(ids.Select(each => ReadOrUnknownAsync(each, call)));
+            bool mayHideKeys = !ListIsRefused || address.Find.Length > 0;
+            LeaseRow?[] read = await Task.WhenAll(ids.Select(each => ReadOrUnknownAsync(each, mayHideKeys, call)));
             Rows = isHeld() && Rows is not null ? [.. Rows.Select(row => row.HeldAt(ids, read))]
                 : ListIsRefused && named is null ? null
                 : [.. Order(read.OfType<LeaseRow>())];
@@ -142,7 +143,7 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
     }
 
     // Every member has the list of leases, but only the leader knows the time left.
-    private async Task<LeaseRow?> ReadOrUnknownAsync(long id, CallContext call)
+    private async Task<LeaseRow?> ReadOrUnknownAsync(long id, bool mayHideKeys, CallContext call)
     {
         try
         {
@@ -152,7 +153,7 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
         {
             return new LeaseRow(id, 0, 0, [], time.GetUtcNow());
         }
-        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied && !ListIsRefused)
+        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied && mayHideKeys)
         {
             return await ReadLeaseAsync(id, withKeys: false, call) is { } row ? row with { HasHiddenKeys = true } : null;
         }

@@ -94,6 +94,8 @@ public sealed class LeasesTests : IAsyncDisposable
         Assert.Empty(page.FindAll(".row--lease"));
         page = _context.Open<LeasesPage>("/ui/leases?lease=abc");
         Assert.Equal("abc", page.Find(".row__name").TextContent);
+        Assert.Equal("abc", IdsOf(_context.Open<LeasesPage>("/ui/leases?find=ABC")));
+        Assert.Equal("No lease has exactly this ID", _context.Open<LeasesPage>("/ui/leases?find=a").Find(".empty__title").TextContent);
         page = _context.Open<LeasesPage>("/ui/leases?lease=abd");
         Assert.Contains("Lease not found", page.Markup, StringComparison.Ordinal);
         page = _context.Open<LeasesPage>("/ui/leases?new=1");
