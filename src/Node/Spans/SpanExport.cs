@@ -40,7 +40,8 @@ internal sealed partial class SpanExport : IDisposable
                 .SetSampler(SamplerOf(settings))
                 .AddProcessor(QueueOf(exporter))
                 .Build();
-            LogStarted(logger, collector, DescribeSampling(settings));
+            string sampling = DescribeSampling(settings);
+            LogStarted(logger, collector, sampling);
         }
 #pragma warning disable CA1031 // The library reads further variables, and reports their mistakes with many types of exceptions.
         catch (Exception error)
