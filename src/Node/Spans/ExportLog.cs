@@ -35,7 +35,7 @@ internal sealed partial class ExportLog(string collector, TimeProvider time, ILo
 /// <summary>Keeps the cause of the last failed export, which the library reports only as an event.</summary>
 internal sealed class ExportErrors : EventListener
 {
-    private const int MaxLength = 300;
+    private const int MaxLength = 600;
 
     private string? _last;
 
@@ -60,7 +60,14 @@ internal sealed class ExportErrors : EventListener
         // This exception quotes the header, which may be a secret.
         string line = text.Contains(nameof(FormatException), StringComparison.Ordinal)
             ? "a header in OTEL_EXPORTER_OTLP_HEADERS is invalid"
-            : text.Split('\n', 2)[0].Trim();
+            : FindCause(text);
         Volatile.Write(ref _last, line[..Math.Min(line.Length, MaxLength)]);
+    }
+
+    /// <summary>A TLS error has its cause only in an inner exception, whose line begins with an arrow.</summary>
+    private static string FindCause(string text)
+    {
+        string[] lines = text.Split('\n', StringSplitOptions.TrimEntries);
+        return string.Join(' ', lines.Where((line, index) => index == 0 || line.StartsWith("--->", StringComparison.Ordinal)));
     }
 }
