@@ -82,7 +82,7 @@ public sealed class InjectedBugTests(ITestOutputHelper output)
     {
         for (int seed = 1; seed <= MaxWorlds; seed++)
         {
-            RandomWorldTests.Check(seed);
+            RandomWorldTests.Check(seed, resigns: false);
         }
     }
 

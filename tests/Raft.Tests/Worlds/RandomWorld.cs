@@ -49,6 +49,9 @@ internal sealed class RandomWorld
     /// <summary>Changes a field in some messages. No invariant holds then, but two equal cores still agree.</summary>
     public bool CorruptsMessages { get; init; }
 
+    /// <summary>Whether leaders resign, and members delay their campaigns. That makes campaigns, and so their bugs, rarer.</summary>
+    public bool Resigns { get; init; }
+
     public void Run(WorldChecks? checks = null)
     {
         for (int step = 0; step < Steps; step++)
@@ -124,7 +127,7 @@ internal sealed class RandomWorld
             < 250 when _changesMembers => new Input(
                 OneOf(InputKind.AddVoter, InputKind.AddVoter, InputKind.AddLearner, InputKind.Remove, InputKind.Update), other),
             < 600 when !_hangingDisks.Contains(member.Id) => new Input(InputKind.Sync, _random.Next(1, 5)),
-            >= 997 => new Input(InputKind.Resign, 3 * other),
+            >= 990 when Resigns => new Input(InputKind.Resign, 3 * other),
             _ => null,
         };
     }

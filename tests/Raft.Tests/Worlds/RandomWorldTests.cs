@@ -13,7 +13,7 @@ public sealed class RandomWorldTests(ITestOutputHelper output)
     {
         int[] seeds = [.. SeedRange.Of(SeedsVariable, LongRun.Count(QuickWorlds, medium: 2000, large: 10_000))];
 
-        var counts = seeds.SelectMany(Check).CountBy(kind => kind).ToDictionary();
+        var counts = seeds.SelectMany(seed => Check(seed, resigns: seed % 5 == 0)).CountBy(kind => kind).ToDictionary();
 
         output.WriteLine($"{seeds.Length} worlds: {string.Join(", ", counts)}");
         foreach (WorldEvent kind in Enum.GetValues<WorldEvent>())
@@ -22,9 +22,9 @@ public sealed class RandomWorldTests(ITestOutputHelper output)
         }
     }
 
-    internal static List<WorldEvent> Check(int seed)
+    internal static List<WorldEvent> Check(int seed, bool resigns)
     {
-        var world = new RandomWorld(seed);
+        var world = new RandomWorld(seed) { Resigns = resigns };
         var checks = new WorldChecks(world.Members);
         try
         {

@@ -16,7 +16,7 @@ public sealed class MovePlantTests(ITestOutputHelper output)
         ["a disk hiccup leaves a far leader"] =
             new(Product with { Handover = new WithoutCommitTimes() }, Theme.Disks, Invariant.Latency, Seed: 70),
         ["load is mistaken for distance"] =
-            new(Product with { MarksLoadedPings = false }, Theme.Import, Invariant.Calm, Seed: 71),
+            new(Product with { MarksLoadedPings = false }, Theme.Import, Invariant.Calm, Seed: 89),
         ["the bypass keeps a bad leader"] =
             new(WithoutResignation, Theme.BadLink, Invariant.Puts, Seed: 3),
         ["small appends keep a bad leader"] =
