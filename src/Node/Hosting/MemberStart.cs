@@ -292,6 +292,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         return start;
     }
 
+    /// <summary>The URL may be a Service that forwards only to pods which pass a local health check, so that check must succeed.</summary>
     private async Task WaitForOwnUrlAsync(OwnUrlProbe probe)
     {
         probe.Listen();
@@ -300,7 +301,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
             (_, JoinReason? refusal) = await WaitAsync(
                 probe.StepAsync,
                 static outcome => outcome.Verdict == OwnUrlVerdict.Wait ? outcome.Reason : null,
-                new Waiting(JoinTimes.ApplicantRound, JoinWarningDelay, WaitsToResume));
+                new Waiting(JoinTimes.ApplicantRound, JoinWarningDelay, WaitsToResume, IsHealthyAlone: true));
             if (refusal is not null)
             {
                 throw new BadOptionsException(ConfigFileAdvice.AddTo($"{refusal.Cause} {refusal.NextStep}", options));
@@ -351,7 +352,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
             }
 
             shown = reason;
-            _ports.Show(reason);
+            _ports.Show(reason, waiting.IsHealthyAlone);
             await _ports.OpenClientPortAsync();
             await Task.Delay(waiting.Round, _time);
         }
@@ -407,5 +408,5 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     /// <param name="Round">The pause between two steps.</param>
     /// <param name="WarningDelay">The time before the first warning. Zero makes each new reason a warning.</param>
     /// <param name="Log">Gets the level, the cause and the next step.</param>
-    private sealed record Waiting(TimeSpan Round, TimeSpan WarningDelay, Action<LogLevel, string, string> Log);
+    private sealed record Waiting(TimeSpan Round, TimeSpan WarningDelay, Action<LogLevel, string, string> Log, bool IsHealthyAlone = false);
 }

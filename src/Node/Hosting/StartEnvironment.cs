@@ -55,7 +55,8 @@ internal interface IStartDirectory
 internal interface IStartPorts
 {
     /// <summary>Sets the reason with which the client port answers.</summary>
-    void Show(JoinReason reason);
+    /// <param name="isHealthyAlone">Whether the health check that needs no quorum succeeds meanwhile.</param>
+    void Show(JoinReason reason, bool isHealthyAlone = false);
 
     /// <summary>Does nothing if the port is open.</summary>
     /// <exception cref="IOException">An address cannot be bound.</exception>

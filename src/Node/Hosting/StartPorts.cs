@@ -18,7 +18,11 @@ internal sealed class StartPorts(NodeOptions options, IPeerStreamFactory streams
 
     private WaitingPort _clientPort = new(options, tls);
 
-    public void Show(JoinReason reason) => _clientPort.Reason = reason;
+    public void Show(JoinReason reason, bool isHealthyAlone = false)
+    {
+        _clientPort.Reason = reason;
+        _clientPort.IsHealthyAlone = isHealthyAlone;
+    }
 
     public Task OpenClientPortAsync() => _clientPort.OpenAsync();
 

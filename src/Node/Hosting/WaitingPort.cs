@@ -46,6 +46,9 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
         }
     }
 
+    /// <summary>Whether <c>/health?serializable=true</c> succeeds, as on a running member without a quorum.</summary>
+    public bool IsHealthyAlone { get; set; }
+
     /// <summary>The process that waits to join. It alone knows whether the data directory is empty.</summary>
     public IApplicant? Process { get; set; }
 
@@ -165,6 +168,11 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
         if (path == "/readyz" && http.Request.Headers.Origin.Count > 0)
         {
             return PlainText.WriteErrorAsync(http, Unavailable, "not ready");
+        }
+
+        if (path == "/health" && IsHealthyAlone && http.Request.Query["serializable"] == "true")
+        {
+            return WriteJsonAsync(http, StatusCodes.Status200OK, new JsonObject { ["health"] = "true", ["reason"] = "" });
         }
 
         if (path == "/health")

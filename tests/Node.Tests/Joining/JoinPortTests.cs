@@ -45,6 +45,17 @@ public sealed class JoinPortTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData(true, "/health?serializable=true", HttpStatusCode.OK)]
+    [InlineData(true, "/health", HttpStatusCode.ServiceUnavailable)]
+    [InlineData(false, "/health?serializable=true", HttpStatusCode.ServiceUnavailable)]
+    public async Task Only_a_member_that_is_healthy_alone_passes_the_local_health_check(bool isHealthyAlone, string path, HttpStatusCode status)
+    {
+        await OpenAsync(Flags());
+        _port!.IsHealthyAlone = isHealthyAlone;
+        Assert.Equal(status, await GetAsync(_client, path));
+    }
+
+    [Theory]
     [InlineData("rebound.example", "http://rebound.example", "other_host")]
     [InlineData(null, "http://other.example", "other_origin")]
     [InlineData(null, null, "unavailable")]

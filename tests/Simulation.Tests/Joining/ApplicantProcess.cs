@@ -151,7 +151,7 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
         return MoveDataTo($"member{RemovedData.UnusedSuffix}{memberId:x}");
     }
 
-    public void Show(JoinReason reason)
+    public void Show(JoinReason reason, bool isHealthyAlone = false)
     {
         if (!reason.Equals(Reason))
         {
