@@ -249,7 +249,12 @@ public abstract class SnapshotTransferTests : IDisposable
         _sender.Write(entries: 1);
         _sender.Storage.Revisions.Compact(_ => true, () => false);
         _sender.Checkpoint();
-        using StoredSnapshot empty = _sender.Storage.OpenSnapshot(401)!;
+
+        // The first run keeps the deletions that had an older value behind them in the log.
+        _sender.Write(entries: 1);
+        _sender.Storage.Revisions.Compact(_ => true, () => false);
+        _sender.Checkpoint();
+        using StoredSnapshot empty = _sender.Storage.OpenSnapshot(402)!;
         Assert.Equal(0, empty.Length);
         using IncomingSnapshot incoming = SnapshotReceiver.Transfer(empty, _storage, 1000);
         incoming.Complete();
