@@ -104,7 +104,7 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
     [InlineData("GET search?text=old&revision=3", "410 compacted", "compacted")]
     [InlineData("GET export?revision=3", "410 compacted", "compacted")]
     [InlineData("POST runs/replace-2-00000001/undo", "400 bad_request", "compacted")]
-    [InlineData("GET changes?from=6", "200", "/shop/")]
+    [InlineData("GET changes?from=6&to=8", "200", "/shop/")]
     [InlineData("GET changes?since=now", "200", "\"changes\":[]")]
     [InlineData("GET changes?from=6&key=/shop/eu/", "200 hint", "'/shop/eu/' is a folder")]
     [InlineData("GET changes?from=6&key=/shpo/&prefix", "200 hint", "No key begins with '/shpo/'.")]
