@@ -40,7 +40,7 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
 
     public bool IsDue => WallClock.HasPassed(ReadInterval, _readAt, time.GetUtcNow());
 
-    /// <summary>The page after this one; null if there is none, or if an order by time has reached its limit.</summary>
+    /// <summary>The address of the next page; null on the last page, or if an order by time has reached its limit.</summary>
     public LeasesAddress? NextOf(LeasesAddress address) => _page switch
     {
         null or { Next: null } => null,

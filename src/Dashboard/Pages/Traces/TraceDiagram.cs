@@ -52,7 +52,13 @@ internal sealed class TraceDiagram
         }
 
         Rows = rows;
-        Arrows = [.. story.Timeline.Where(moment => IsShown(moment) && (moment.Sending is null || IsShown(moment.Sending))).Select(ArrowOf).OfType<LaneArrow>()];
+        Arrows =
+        [
+            .. story.Timeline
+                .Where(moment => IsShown(moment) && (moment.Sending is null || IsShown(moment.Sending)))
+                .Select(ArrowOf)
+                .OfType<LaneArrow>(),
+        ];
     }
 
     public IReadOnlyList<SequenceLane> Lanes { get; }
