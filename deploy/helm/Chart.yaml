@@ -2,7 +2,7 @@ apiVersion: v2
 name: webetcd
 description: An etcd v3 cluster with a live dashboard, whose members join and come back by themselves.
 type: application
-# build/release replaces both versions by that of the program.
+# build/chart replaces both versions by that of the program.
 version: 0.0.0
 appVersion: latest
 kubeVersion: ">=1.27.0-0"

@@ -73,20 +73,6 @@ public sealed class ProjectTests
         Assert.Empty(bare);
     }
 
-    [Fact]
-    public void The_notice_credits_every_library_of_the_program()
-    {
-        string notice = Repository.Text("NOTICE");
-        IEnumerable<string> uncredited = Projects.Where(project => project.StartsWith("src/", StringComparison.Ordinal))
-            .Where(project => !project.StartsWith("src/Client", StringComparison.Ordinal))
-            .SelectMany(project => XDocument.Parse(Repository.Text(project)).Descendants("PackageReference"))
-            .Where(reference => reference.Attribute("PrivateAssets") is null)
-            .Select(reference => reference.Attribute("Include")!.Value)
-            .Select(name => name.StartsWith("Serilog.", StringComparison.Ordinal) ? "Serilog" : name)
-            .Where(name => !notice.Contains(name, StringComparison.Ordinal));
-        Assert.Empty(uncredited);
-    }
-
     private static string[] References(string project) =>
     [
         .. XDocument.Parse(Repository.Text(project)).Descendants("ProjectReference")

@@ -19,6 +19,7 @@ public sealed class ImageTests
         Assert.SkipUnless(File.Exists(Sandbox), "bubblewrap is missing, in which the image would run");
         using TestDirectory directory = new();
         JsonElement settings = await UnpackAsync(await PublishAsync(directory), directory["root"]);
+        LicenseFiles.AssertOfProgram(Path.Combine(directory["root"], "app"), hasRuntime: true);
         Assert.Equal("1654", settings.GetProperty("User").GetString());
         Assert.Equal(["2379/tcp", "2380/tcp"], settings.GetProperty("ExposedPorts").EnumerateObject().Select(port => port.Name).Order(StringComparer.Ordinal));
         Directory.CreateDirectory(directory["volume"]);

@@ -12,6 +12,9 @@ public sealed class ToolTests
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd is no such tool");
         using TestDirectory directory = new();
         InstalledTool tool = await InstalledTool.InstallAsync(directory);
+        LicenseFiles.AssertOwnInPackage(Assert.Single(Directory.GetFiles(directory["packages"], "*.nupkg")));
+        string program = Assert.Single(Directory.GetFiles(directory["tools"], "webetcd.dll", SearchOption.AllDirectories));
+        LicenseFiles.AssertOfProgram(Path.GetDirectoryName(program)!, hasRuntime: false);
         string home = Directory.CreateDirectory(directory["somewhere"]).FullName;
         CommandRun version = await RunAsync(tool, home, "--version");
         Assert.Equal(["etcd Version: 3.5.30", $"WebEtcd Version: {tool.PackageVersion}"], version.Output.Trim().Split('\n'));

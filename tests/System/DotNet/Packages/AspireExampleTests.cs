@@ -65,6 +65,7 @@ public sealed class AspireExampleTests
         await Checkout.DotNetAsync(
             "pack", Path.Combine(SolutionFolder.Path, "src", "Client.Aspire"), "-c", Checkout.Configuration, "-o", directory["packages"], "-v:q");
         string package = Path.GetFileNameWithoutExtension(Assert.Single(Directory.GetFiles(directory["packages"], "*.nupkg")));
+        LicenseFiles.AssertOwnInPackage(Path.Combine(directory["packages"], package + ".nupkg"));
         foreach (string folder in (string[])["App", "Shop", "commands"])
         {
             Directory.CreateDirectory(directory[folder]);

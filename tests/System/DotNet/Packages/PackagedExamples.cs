@@ -34,6 +34,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
             </Project>
             """);
         await Checkout.DotNetAsync("msbuild", _directory["pack.proj"], "-v:q");
+        Assert.All(Directory.GetFiles(_directory["packages"], "*.nupkg"), LicenseFiles.AssertOwnInPackage);
 
         // The packages that they need are in the folder to which the build of the sources has downloaded them.
         string cache = Checkout.DownloadedPackages;
