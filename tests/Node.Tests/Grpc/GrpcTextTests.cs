@@ -14,12 +14,13 @@ public sealed class GrpcTextTests
     [InlineData("1n", "00:00:00.0000001")]
     [InlineData("99999999n", "00:00:00.1000000")]
     [InlineData("0n", "00:00:00")]
+    [InlineData("0S", "00:00:00")]
+    [InlineData("00000007S", "00:00:07")]
+    [InlineData("575H", "23.23:00:00")]
+    [InlineData("99999999S", "24.00:00:00")]
     [InlineData("99999999H", "24.00:00:00")]
-    public void A_timeout_is_read_in_its_unit(string text, string expected)
-    {
-        Assert.Null(GrpcTimeout.Parse(text, out TimeSpan timeout));
-        Assert.Equal(TimeSpan.Parse(expected, CultureInfo.InvariantCulture), timeout);
-    }
+    public void A_timeout_is_read_in_its_unit(string text, string expected) =>
+        Assert.Equal(TimeSpan.Parse(expected, CultureInfo.InvariantCulture), GrpcTimeout.Parse(text));
 
     [Theory]
     [InlineData("")]
@@ -30,12 +31,13 @@ public sealed class GrpcTextTests
     [InlineData("1.5S")]
     [InlineData("123456789S")]
     [InlineData("10s")]
-    public void A_timeout_that_is_none_is_named(string text)
-    {
-        string? reason = GrpcTimeout.Parse(text, out TimeSpan timeout);
-        Assert.NotNull(reason);
-        Assert.Equal(TimeSpan.Zero, timeout);
-    }
+    [InlineData("+1S")]
+    [InlineData("1S ")]
+    [InlineData("1SS")]
+    [InlineData("1S1")]
+    [InlineData("1\0S")]
+    [InlineData("\u0661S")]
+    public void A_timeout_outside_the_grammar_is_rejected(string text) => Assert.Null(GrpcTimeout.Parse(text));
 
     [Theory]
     [InlineData("plain text, {}~", "plain text, {}~")]

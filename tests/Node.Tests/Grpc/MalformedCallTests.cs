@@ -19,6 +19,9 @@ public sealed class MalformedCallTests
 
         /// <summary>What the real server says instead, where its library reports the end of the body unmapped; null for the same.</summary>
         public string? Real { get; init; }
+
+        /// <summary>Whether only the HTTP status and the gRPC code are those of etcd.</summary>
+        public bool HasOwnText { get; init; }
     }
 
     private static readonly Case[] Cases =
@@ -34,10 +37,10 @@ public sealed class MalformedCallTests
         new("no content type", Range, Good, "http 415, InvalidArgument: invalid gRPC request content-type \"\"", ("content-type", "")),
         new("grpc-web", Range, Good, "http 415, InvalidArgument: invalid gRPC request content-type \"application/grpc-web\"", ("content-type", "application/grpc-web")),
         new("PUT", Range, Good, "http 405, Internal: Received a HEADERS frame with :method \"PUT\" which should be POST") { Method = "PUT" },
-        new("timeout without unit", Range, Good, "http 400, Internal: malformed grpc-timeout: transport: timeout unit is not recognized: \"10\"", ("grpc-timeout", "10")),
-        new("timeout too short", Range, Good, "http 400, Internal: malformed grpc-timeout: transport: timeout string is too short: \"S\"", ("grpc-timeout", "S")),
-        new("timeout too long", Range, Good, "http 400, Internal: malformed grpc-timeout: transport: timeout string is too long: \"1234567890S\"", ("grpc-timeout", "1234567890S")),
-        new("timeout no number", Range, Good, "http 400, Internal: malformed grpc-timeout: strconv.ParseUint: parsing \"1x\": invalid syntax", ("grpc-timeout", "1xS")),
+        BadTimeout("timeout without unit", "10"),
+        BadTimeout("timeout too short", "S"),
+        BadTimeout("timeout too long", "1234567890S"),
+        BadTimeout("timeout no number", "1xS"),
         new("timeout of nothing", Range, Good, "http 200, DeadlineExceeded: context deadline exceeded", ("grpc-timeout", "0S")),
         new("unknown encoding", Range, Good, "http 200, Unimplemented: grpc: Decompressor is not installed for grpc-encoding \"snappy\"", ("grpc-encoding", "snappy")),
         new("compressed without encoding", Range, GrpcTestClient.Frame([10, 1, 97], 1), "http 200, Internal: grpc: compressed flag set with identity or empty encoding"),
@@ -56,7 +59,7 @@ public sealed class MalformedCallTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task A_malformed_call_is_refused_with_the_text_of_Go_servers(string name)
+    public async Task A_malformed_call_is_refused_with_its_code_and_text(string name)
     {
         Case wanted = Cases.Single(c => c.Name == name);
         await using ClientPortServer server = await ClientPortServer.StartAsync();
@@ -75,13 +78,19 @@ public sealed class MalformedCallTests
         {
             string expected = wanted.Real ?? wanted.Expected;
             string answer = await AskAsync(real.Address, wanted);
-            if (answer != expected)
+            if (wanted.HasOwnText ? answer.Split(':')[0] != expected.Split(':')[0] : answer != expected)
             {
                 differences.Add($"{wanted.Name}: expected [{expected}], real [{answer}]");
             }
         }
 
         Assert.True(differences.Count == 0, string.Join('\n', differences));
+    }
+
+    private static Case BadTimeout(string name, string text)
+    {
+        string message = $"grpc-timeout is \"{text}\", but must be 1 to 8 digits and one of the units H, M, S, m, u and n";
+        return new(name, Range, Good, $"http 400, Internal: {message}", ("grpc-timeout", text)) { HasOwnText = true };
     }
 
     private static async Task<string> AskAsync(IPEndPoint address, Case wanted)

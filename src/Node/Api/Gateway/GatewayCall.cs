@@ -105,9 +105,8 @@ internal sealed class GatewayCall : IDisposable
 
     private void EndForStop() => LongCalls.End(_deadline!, Stopwatch.GetElapsedTime(_startedAt), _timeLimit);
 
-    private static TimeSpan ParseTimeout(string text) => GrpcTimeout.Parse(text, out TimeSpan timeLimit) is null
-        ? timeLimit
-        : throw new EtcdException(StatusCode.InvalidArgument, "invalid grpc-timeout: " + text);
+    private static TimeSpan ParseTimeout(string text) =>
+        GrpcTimeout.Parse(text) ?? throw new EtcdException(StatusCode.InvalidArgument, "invalid grpc-timeout: " + text);
 
     private static string? FindToken(HttpContext http)
     {

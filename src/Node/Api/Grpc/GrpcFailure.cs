@@ -43,7 +43,7 @@ internal static class GrpcFailure
     };
 }
 
-/// <summary>Errors for invalid requests, with the texts of Go's gRPC server, which clients may compare.</summary>
+/// <summary>Errors for invalid requests. Most have the texts of Go's gRPC server, which clients may compare.</summary>
 internal static class GrpcProtocolErrors
 {
     public static readonly EtcdError Truncated = new(StatusCode.Internal, "unexpected EOF");
@@ -78,7 +78,8 @@ internal static class GrpcProtocolErrors
     public static EtcdError TooManyCalls(int limit) =>
         new(StatusCode.ResourceExhausted, $"etcdserver: too many calls are open on this connection ({limit}): end some, or open another connection");
 
-    public static EtcdError BadTimeout(string reason) => new(StatusCode.Internal, $"malformed grpc-timeout: {reason}");
+    public static EtcdError BadTimeout(string text) =>
+        new(StatusCode.Internal, $"grpc-timeout is \"{text}\", but must be 1 to 8 digits and one of the units H, M, S, m, u and n");
 }
 
 /// <summary>The percent-encoding of the trailer <c>grpc-message</c>.</summary>

@@ -57,16 +57,11 @@ internal sealed class GrpcMiddleware(
                 : RefuseNonGrpcAsync(http, GrpcProtocolErrors.BadContentType(contentType ?? ""));
         }
 
-        TimeSpan? timeout = null;
         string? timeoutText = request.Headers.GrpcTimeout;
-        if (timeoutText is not null)
+        TimeSpan? timeout = timeoutText is null ? null : GrpcTimeout.Parse(timeoutText);
+        if (timeoutText is not null && timeout is null)
         {
-            if (GrpcTimeout.Parse(timeoutText, out TimeSpan parsedTimeout) is { } reason)
-            {
-                return RespondWithError(http.Response, StatusCodes.Status400BadRequest, GrpcProtocolErrors.BadTimeout(reason));
-            }
-
-            timeout = parsedTimeout;
+            return RespondWithError(http.Response, StatusCodes.Status400BadRequest, GrpcProtocolErrors.BadTimeout(timeoutText));
         }
 
         if (!HttpMethods.IsPost(request.Method))
@@ -210,55 +205,6 @@ internal static class ClientReleaseErrors
         kind == GrpcMethodKind.Unary && Array.IndexOf(ChangedErrors, error) >= 0 && Version.TryParse(clientVersion, out Version? version) && version >= FirstReleaseWithNewCodes
             ? error with { Code = StatusCode.FailedPrecondition }
             : error;
-}
-
-/// <summary>The header <c>grpc-timeout</c>: up to eight digits and a unit.</summary>
-internal static class GrpcTimeout
-{
-    private const int MaxDigits = 8;
-
-    // Slightly below the longest time that a timer accepts.
-    private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(24);
-
-    /// <returns>The error text; null if the text is valid.</returns>
-    public static string? Parse(string text, out TimeSpan timeout)
-    {
-        timeout = TimeSpan.Zero;
-        if (text.Length < 2)
-        {
-            return $"transport: timeout string is too short: \"{text}\"";
-        }
-
-        if (text.Length > MaxDigits + 1)
-        {
-            return $"transport: timeout string is too long: \"{text}\"";
-        }
-
-        long ticksPerUnit = text[^1] switch
-        {
-            'H' => TimeSpan.TicksPerHour,
-            'M' => TimeSpan.TicksPerMinute,
-            'S' => TimeSpan.TicksPerSecond,
-            'm' => TimeSpan.TicksPerMillisecond,
-            'u' => TimeSpan.TicksPerMicrosecond,
-            'n' => 0,
-            _ => -1,
-        };
-        if (ticksPerUnit < 0)
-        {
-            return $"transport: timeout unit is not recognized: \"{text}\"";
-        }
-
-        if (!long.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out long count))
-        {
-            return $"strconv.ParseUint: parsing \"{text[..^1]}\": invalid syntax";
-        }
-
-        // A tick is 100 ns. Rounds up, so that a short timeout does not become zero.
-        long ticks = ticksPerUnit == 0 ? (count + 99) / 100 : count * ticksPerUnit;
-        timeout = TimeSpan.FromTicks(Math.Min(ticks, MaxTimeout.Ticks));
-        return null;
-    }
 }
 
 /// <summary>The content types that mean gRPC: <c>application/grpc</c>, alone or followed by <c>+</c> or <c>;</c>.</summary>
