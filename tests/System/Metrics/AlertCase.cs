@@ -6,6 +6,8 @@ namespace WebEtcd.SystemTests.Metrics;
 /// </param>
 internal sealed record AlertCase(string Name, string[] Alerts, params (string Series, string Values)[] Changes)
 {
+    public const int MaxBackupAgeSeconds = 26 * 3600;
+
     private const string Zero = "0x60";
     private const string Rising = "0+60x60";
     private const string HasLeader = "etcd_server_has_leader";
@@ -21,6 +23,8 @@ internal sealed record AlertCase(string Name, string[] Alerts, params (string Se
     private const string Leaders = "etcd_server_leader_changes_seen_total";
     private const string Started = "process_start_time_seconds";
     private const string Links = "etcd_network_active_peers";
+    private const string LastBackup = "webetcd_backup_last_success_timestamp_seconds";
+    private const string Unsaved = "webetcd_backup_unsaved_seconds";
 
     public static IReadOnlyList<AlertCase> All =>
     [
@@ -51,6 +55,15 @@ internal sealed record AlertCase(string Name, string[] Alerts, params (string Se
         new("6% refused", ["EtcdHighNumberOfFailedGRPCRequests"], (Calls("OK"), "0+94x60"), (Calls("ResourceExhausted"), "0+6x60")),
         new("4% refused", [], (Calls("OK"), "0+96x60"), (Calls("Unavailable"), "0+4x60")),
         new("mistakes of clients", [], (Calls("Canceled"), Rising), (Calls("OutOfRange"), Rising), (Calls("PermissionDenied"), Rising)),
+
+        // The clock of promtool starts at 0, so earlier backups have negative times.
+        new("backup overdue for 61 minutes", ["EtcdBackupTooOld"], (LastBackup, $"-{MaxBackupAgeSeconds + 60}x60")),
+        new("backup overdue for 50 minutes", [], (LastBackup, $"-{MaxBackupAgeSeconds - 600}x60")),
+        new("overdue backup taken", [], (LastBackup, $"-{MaxBackupAgeSeconds + 60}x58 3500 3500")),
+        new("changes not saved", ["EtcdContinuousBackupBehind"], (Unsaved, Rising)),
+        new("changes saved within a minute", [], (Unsaved, "60x60")),
+        new("changes unsaved for three minutes", [], (Unsaved, "0x57 61 121 181")),
+        new("changes saved again", [], (Unsaved, "0+60x58 0 0")),
     ];
 
     /// <summary>The time of each operation in the changed histograms.</summary>

@@ -36,8 +36,11 @@ public sealed class AlertTests : ClusterTest
     private static async Task<string> ReadRulesAsync()
     {
         string file = await File.ReadAllTextAsync(Path.Combine(SolutionFolder.Path, "deploy", "helm", "alerts.yaml"));
-        return file.ReplaceLineEndings("\n").Split("\nbackups:")[0]
+        return file.ReplaceLineEndings("\n")
             .Replace("\ncluster:", "\ngroups:\n- name: cluster\n  rules:", StringComparison.Ordinal)
+            .Replace("\nbackups:", "", StringComparison.Ordinal)
+            .Replace("\ncontinuousBackup:", "", StringComparison.Ordinal)
+            .Replace("BACKUP_AGE", $"{AlertCase.MaxBackupAgeSeconds}", StringComparison.Ordinal)
             .Replace("MEMBERS", "job=\"\"", StringComparison.Ordinal)
             .Replace("SIZE", "1", StringComparison.Ordinal);
     }
@@ -61,7 +64,8 @@ public sealed class AlertTests : ClusterTest
 
     private async Task<Exposition> ScrapeIdleFollowerAsync()
     {
-        ServerCluster cluster = await StartAsync(new ClusterOptions());
+        using var backups = new TestDirectory();
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--backup-continuous", $"--backup-dir={backups.Root}"] });
         ClusterMember leader = await cluster.LeaderAsync();
         Exposition idle = await Eventually.GetAsync("an idle follower", async () =>
         {
