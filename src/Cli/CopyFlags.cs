@@ -35,7 +35,9 @@ internal sealed class CopyFlags
             "backup-dir", "",
             "Also compare the backups in this directory or s3://bucket/folder. Running members read their own.",
             (o, v) => flags(o).BackupPlace = FlagText.RequireText(v));
-        yield return new("backup-key-file", "", "File with the secret of encrypted backups.", (o, v) => flags(o).BackupKeyFile = FlagText.RequireText(v));
+        yield return new(
+            "backup-key-file", "", "File with the encryption key of encrypted backups.",
+            (o, v) => flags(o).BackupKeyFile = FlagText.RequireText(v));
         yield return new(
             "backup-s3-endpoint", "", "URL of an S3-compatible store.",
             (o, v) => flags(o).S3Endpoint = FlagText.RequireText(v)) { IsSecret = true };

@@ -69,7 +69,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         catch (OperationCanceledException) when (readsBackups)
         {
             MemberReply own = await AskAsync(address, readsBackups: false, revisions);
-            string problem = $"{UrlText.Of(address.Url)} has not read its backups within a minute.";
+            string problem = $"{UrlText.Of(address.Url)} did not finish reading its backups within a minute.";
             return own with { Listing = own.Listing with { Faults = [BackupFault.OfPlace(problem)] } };
         }
         catch (Exception error) when (DoctorRemote.IsFailure(error))
@@ -83,12 +83,12 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         string name = findings.GetProperty("member").ToString();
         if (!isWaiting)
         {
-            return MemberReply.Without(address, Absence.Unread, "its release does not describe its data", name);
+            return MemberReply.Without(address, Absence.Unread, "its release cannot report the state of its data", name);
         }
 
         return findings.TryGetProperty("empty", out JsonElement empty) && empty.GetBoolean()
-            ? MemberReply.Without(address, Absence.Empty, "it waits, and has no data", name)
-            : MemberReply.Without(address, Absence.Waiting, "it waits, and may have data", name);
+            ? MemberReply.Without(address, Absence.Empty, "it is waiting to become a member, and has no data", name)
+            : MemberReply.Without(address, Absence.Waiting, "it is waiting to become a member, and may have data", name);
     }
 
     /// <summary>An earlier release names the leader that it remembers, so this command asks for the confirmation.</summary>
@@ -203,7 +203,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         if (error is HttpRequestException { StatusCode: HttpStatusCode.Unauthorized } && login is not null && !address.GetsPassword)
         {
             return MemberReply.Without(
-                address, Absence.Unread, "without verified TLS, the password goes only to the addresses of --endpoints");
+                address, Absence.Unread, "without verified TLS, the password is sent only to the addresses in --endpoints");
         }
 
         bool refuses = error is HttpRequestException { StatusCode: HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden }

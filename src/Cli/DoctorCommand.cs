@@ -127,8 +127,8 @@ internal static class DoctorCommand
             lines.Add($"{address}: {DoctorRemote.Describe(error, member.Url, options)}");
             if (error is HttpRequestException { StatusCode: null } or OperationCanceledException or JsonException)
             {
-                lines.Add("  What to do: check that the node runs, that the address is one of its --listen-client-urls, "
-                    + "and that no firewall is between.");
+                lines.Add("  What to do: check that the node is running, that the address is one of its --listen-client-urls, "
+                    + "and that no firewall blocks it.");
             }
 
             return new Visit(member, answer, lines);

@@ -113,14 +113,16 @@ internal static class DoctorSummary
         string[] waiting = [.. answers.Where(answer => answer.IsWaiting).Select(answer => answer.Member).Distinct()];
         if (waiting.Length > 0)
         {
-            yield return new Check("waiting", CheckResult.Unknown, $"A process that waits checks nothing: {string.Join(", ", waiting)}");
+            yield return new Check("waiting", CheckResult.Unknown,
+                $"A process that is waiting to become a member runs no checks: {string.Join(", ", waiting)}");
         }
 
         string[] old =
             [.. answers.Where(answer => answer is { Checks: null, IsWaiting: false }).Select(answer => answer.Member).Distinct()];
         if (old.Length > 0)
         {
-            yield return new Check("releases", CheckResult.Unknown, $"The release of {string.Join(", ", old)} does not say what it has checked");
+            yield return new Check("releases", CheckResult.Unknown,
+                $"The release of {string.Join(", ", old)} does not report what it has checked");
         }
 
         string[] unasked =

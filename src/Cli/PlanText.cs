@@ -43,15 +43,16 @@ internal static class PlanText
             .. facts.Absent.Where(absent => absent.Absence != Absence.Empty).Select(absent => $"{absent.Member.Name}: {absent.Reason}."),
             .. facts.Problems,
             .. facts.Faults.Except(plan.IfUnusable).Select(fault => fault.Text).Distinct(),
-            .. facts.UncomparedFolders.Select(folder => $"{NameOf(folder)}: an earlier plan has set this data aside. --data-dir takes this folder."),
+            .. facts.UncomparedFolders.Select(folder =>
+                $"{NameOf(folder)}: an earlier recovery plan set this data aside. To compare it, pass this folder as --data-dir."),
         ];
         if (facts.Faults.Count == 0 && facts.Copies.All(copy => copy.Kind != CopyKind.Backup))
         {
-            gaps.Add("Backups: none was read. If there are any, name their place with --backup-dir.");
+            gaps.Add("Backups: none were read. If there are backups, pass their location as --backup-dir.");
         }
         else if (facts.Absent.Count > 0)
         {
-            gaps.Add($"Backups that only {NamesOf(facts.Absent)} can reach, unless you have named their place with --backup-dir.");
+            gaps.Add($"Backups that only {NamesOf(facts.Absent)} can access, unless you passed their location as --backup-dir.");
         }
 
         return gaps;
@@ -79,34 +80,39 @@ internal static class PlanText
 
         if (plan.IfUnusable.Count > 0)
         {
-            yield return "Those backups may have newer data. First check that the place is mounted and the key is right, or get sound files. "
-                + "Then repeat this command, with --backup-dir and --backup-key-file for another place or key."
-                + (plan.Options.Count > 0 ? " The rest of this plan holds only if those backups are lost for good." : "");
+            yield return "Those backups may contain newer data. First check that the backup location is mounted and that the encryption "
+                + "key is correct, or get intact copies of the files. Then repeat this command. "
+                + "To read another location or use another key, add --backup-dir and --backup-key-file."
+                + (plan.Options.Count > 0 ? " Follow the rest of this plan only if those backups are permanently lost." : "");
         }
     }
 
     private static List<string> AwaitQuorum(RecoveryPlan plan, Func<string, string?> readVariable) =>
     [
-        "Delete no data. No data set is chosen yet, because no quorum has confirmed the leader of "
-            + $"{string.Join(", ", plan.Unconfirmed.Select(copy => copy.Name))}.",
+        "Do not delete any data. No data set can be chosen yet, because no quorum has confirmed "
+            + $"the leader of {string.Join(", ", plan.Unconfirmed.Select(copy => copy.Name))}.",
         .. plan.AheadOfDisk.Select(DescribeDisk),
-        "The quorum may just have been lost, or disks or the network are slow. Repeat this command in some seconds.",
-        "If that does not change, and no finding names the cause, stop those members, and name their data directories with --data-dir.",
+        "The quorum may have been lost only moments ago, or the disks or the network may be slow. Repeat this command in a few seconds.",
+        "If the result stays the same and no finding explains it, stop those members, and repeat this command with their data directories "
+            + "as --data-dir.",
         .. SaveKeysFirst(plan, readVariable),
     ];
 
     private static List<string> AskForRefused(IReadOnlyList<AbsentMember> refused) =>
     [
-        $"Delete no data. The cluster serves, but without {NamesOf(refused)}, whose data is of another cluster or founding, and may be the right one.",
-        $"Stop {NamesOf(refused)}, and repeat this command with --data-dir and that data directory, or a clone of it.",
-        "If that data is gone, follow 'Replace a member' in docs/cluster.md.",
+        $"Do not delete any data. The cluster is serving without {NamesOf(refused)}, whose data belongs to another cluster, "
+            + "or to a separate bootstrap of this one. That data may be the data that you need.",
+        $"Stop {NamesOf(refused)}, and repeat this command with that data directory, or a copy of it, as --data-dir.",
+        "If that data no longer exists, follow 'Replace a member' in docs/cluster.md.",
     ];
 
     private static List<string> AwaitDisks(RecoveryPlan plan, Func<string, string?> readVariable) =>
     [
-        "Delete no data. No data set is chosen yet, because a restart may lose entries that a member has only in memory.",
+        "Do not delete any data. No data set can be chosen yet, because a member has log entries only in memory, "
+            + "and a restart may lose them.",
         .. plan.AheadOfDisk.Select(DescribeDisk),
-        "Repeat this command when that disk has answered. If it never does, stop the member, and name its data directory with --data-dir.",
+        "Repeat this command when that disk responds again. If it does not recover, stop the member, "
+            + "and repeat this command with its data directory as --data-dir.",
         .. SaveKeysFirst(plan, readVariable),
     ];
 
@@ -117,7 +123,8 @@ internal static class PlanText
             return [];
         }
 
-        const string Reason = "Before you stop a member whose disk is behind, save its keys, because the stop loses the writes that are only in its memory.";
+        const string Reason = "Save the keys of a member whose disk is behind before you stop it, "
+            + "because stopping it loses the writes that are only in its memory.";
         IReadOnlyList<string> flags = plan.Facts.EtcdctlFlags;
         if (flags.Any(flag => flag.StartsWith("--user=", StringComparison.Ordinal)))
         {
@@ -133,8 +140,8 @@ internal static class PlanText
     private static IEnumerable<string> DescribeOtherDamage(RecoveryPlan plan) => plan.Facts.Copies
         .Where(IsDamagedDirectory)
         .Where(copy => plan.Options is [{ Remedy: < Remedy.Force } only] && !ReferenceEquals(only.Kept, copy))
-        .Select(copy => $"The data of {NameOf(copy)} is damaged: {copy.State.Damage}. A start does not mend that. "
-            + $"When the other members serve, {RecoverySteps.MendDamage}.");
+        .Select(copy => $"The data of {NameOf(copy)} is damaged: {copy.State.Damage}. Starting the member does not repair it. "
+            + $"Once the other members are serving, {RecoverySteps.MendDamage}.");
 
     private static string DescribeDisk(DataCopy copy) =>
         $"The disk of {copy.Name} is {Units.Plural((long)copy.State.UnsyncedEntries, "entry", "entries")} behind its log.";
@@ -146,22 +153,26 @@ internal static class PlanText
         List<string> lines =
         [
             facts.Copies.Count == 0
-                ? "No data set could be read. Name a member that has data in --endpoints, or its directory with --data-dir."
-                : $"Delete no data. No data set is chosen yet, because the data of {NamesOf([.. unread, .. waiting])} may be newer.",
+                ? "No data set could be read. Pass a running member that has data in --endpoints, "
+                    + "or the data directory of a stopped member as --data-dir."
+                : $"Do not delete any data. No data set can be chosen yet, because the data of {NamesOf([.. unread, .. waiting])} was not "
+                    + "read and may be newer.",
         ];
         if (unread.Length > 0)
         {
             IEnumerable<string> urls = facts.Copies.Select(copy => copy.Address)
                 .Concat(unread.Select(absent => absent.Member.ClientUrls.Count > 0 ? absent.Member.ClientUrls[0] : "URL"))
                 .Where(url => url.Length > 0);
-            lines.Add($"Repeat this command with an address of {NamesOf(unread)} that works from here, through a tunnel if need be: "
+            lines.Add($"Repeat this command with an address of {NamesOf(unread)} that is reachable from this machine, "
+                + "through a tunnel if necessary: "
                 + CommandText.Of($"--endpoints={string.Join(',', urls)}"));
-            lines.Add("If there is no such address, stop that member, and name a clone of its data directory with --data-dir.");
+            lines.Add(
+                "If there is no such address, stop that member, copy its data directory to this machine, and pass the copy as --data-dir.");
         }
 
         if (waiting.Length > 0)
         {
-            lines.Add($"Stop {NamesOf(waiting)}, and repeat this command with --data-dir and that data directory, or a clone of it.");
+            lines.Add($"Stop {NamesOf(waiting)}, and repeat this command with that data directory, or a copy of it, as --data-dir.");
         }
 
         return lines;
@@ -173,32 +184,36 @@ internal static class PlanText
         AbsentMember[] empty = [.. plan.Facts.Absent.Where(absent => absent.Absence == Absence.Empty)];
         if (empty.Length > 0 && plan.Options.Any(option => option.Remedy >= Remedy.Force))
         {
-            lines.Add($"{NamesOf(empty)} started without data. First check the volumes and --data-dir: data that is not mounted or was set aside "
-                + "may be newer. If you find it, start with it, and repeat this command.");
+            lines.Add($"{NamesOf(empty)} started without data. First check the volumes and the --data-dir setting, "
+                + "because data that is not mounted or was set aside may be newer. "
+                + "If you find such data, start the member with it, and repeat this command.");
         }
 
         // A member that waits or is down does not read its place of backups, and each member may have its own.
         if (plan.Facts.Absent.Count > 0 && plan.Options.Any(option => option.Remedy >= Remedy.Force))
         {
-            lines.Add($"{NamesOf(plan.Facts.Absent)} listed no backups, and may have saved newer ones. "
-                + "If a place of backups is missing above, first repeat this command with it as --backup-dir.");
+            lines.Add($"{NamesOf(plan.Facts.Absent)} did not report any backups, but may have saved newer ones. "
+                + "If a backup location is missing from the list above, first repeat this command with that location as --backup-dir.");
         }
 
         if (plan.Facts.UncomparedFolders.Any() && plan.Options.Any(option => option.Remedy >= Remedy.Force))
         {
-            lines.Add($"An earlier plan has kept {string.Join(", ", plan.Facts.UncomparedFolders.Select(NameOf))}. "
-                + "Unless that recovery was completed, this data may be newer: first repeat this command with it as --data-dir.");
+            lines.Add($"An earlier recovery plan set data aside in {string.Join(", ", plan.Facts.UncomparedFolders.Select(NameOf))}. "
+                + "Unless that recovery was completed, this data may be newer, so first repeat this command with "
+                + "that folder as --data-dir.");
         }
 
         if (plan.IfLost.Count > 0)
         {
             string names = NamesOf(plan.IfLost);
-            lines.Add($"{names} could not be reached, and may have newer data. First try to get it, and then repeat this command:");
-            lines.Add("  If a member runs, repair the network, or add an address that works from here to --endpoints.");
-            lines.Add("  If it is stopped, start it. If disks were set back, or its log ends with damaged data, "
-                + "leave it stopped, and name its directory with --data-dir.");
-            lines.Add("  If an earlier plan has set its data aside, name that folder, member.kept-..., with --data-dir.");
-            lines.Add($"The rest of this plan holds only if the data of {names} is lost for good.");
+            lines.Add($"{names} could not be reached, and may have newer data. "
+                + "First try to make that data available, and then repeat this command:");
+            lines.Add(
+                "  If the member is running, repair the network, or add an address that is reachable from this machine to --endpoints.");
+            lines.Add("  If it is stopped, start it. However, if disks were rolled back or its last log lines report damaged data, "
+                + "leave it stopped, and pass its data directory as --data-dir.");
+            lines.Add("  If an earlier recovery plan set its data aside, pass that folder (member.kept-...) as --data-dir.");
+            lines.Add($"Follow the rest of this plan only if the data of {names} is permanently lost.");
         }
 
         lines.AddRange(plan.Kind == PlanKind.Choice ? DescribeChoice(plan) : [DescribeStep(plan)]);
@@ -214,13 +229,14 @@ internal static class PlanText
             lines.AddRange(option.Steps.Select((step, place) => $"  {place + 1}. {step}"));
             if (plan.Kind == PlanKind.Choice && option.Steps.Count == 0)
             {
-                lines.Add("  Nothing is needed: its cluster serves.");
+                lines.Add("  No steps are needed, because its cluster is serving.");
             }
         }
 
         if (!plan.IsHarmless && plan.Facts.Copies.Any(copy => copy.Kind == CopyKind.Directory))
         {
-            lines.Add("The steps have the paths that you gave with --data-dir. If one is only a clone, use the member's own path instead.");
+            lines.Add("The steps use the paths that you passed as --data-dir. "
+                + "If one of them is a copy, substitute the member's own data directory.");
         }
 
         return lines;
@@ -234,12 +250,13 @@ internal static class PlanText
             string damage = $"The data of {NameOf(copy)} is damaged: {copy.State.Damage}.";
             if (plan.Options.Any(option => ReferenceEquals(option.Kept, copy) && (option.Remedy >= Remedy.Resume || copy.Kind == CopyKind.Directory)))
             {
-                yield return $"{damage} It may have writes that no sound data set has. But it may not start again, and no member may be able to join it. "
-                    + "First read 'Only a damaged member has the last writes' in docs/troubleshooting.md.";
+                yield return $"{damage} It may have writes that no intact data set has. "
+                    + "However, the member may not start again, and other members may be unable to join it. "
+                    + "Before you take any step, read 'Only a damaged member has the last writes' in docs/troubleshooting.md.";
             }
             else if (plan.Options is [{ Remedy: >= Remedy.Force }])
             {
-                yield return $"{damage} So the plan does not go on with it.";
+                yield return $"{damage} The plan therefore does not recover from it.";
             }
         }
     }
@@ -254,7 +271,7 @@ internal static class PlanText
                 .Where(name => !string.IsNullOrEmpty(readVariable(name))),
         ];
         return variables.Length > 0 && steps.Any(step => step.Command.StartsWith("etcdctl ", StringComparison.Ordinal))
-            ? [$"etcdctl refuses a flag whose variable is set too, so first run: unset {string.Join(' ', variables)}"]
+            ? [$"etcdctl rejects a flag whose environment variable is also set, so first run: unset {string.Join(' ', variables)}"]
             : [];
     }
 
@@ -264,19 +281,22 @@ internal static class PlanText
         string kept = NameOf(option.Kept);
         string newest = plan switch
         {
-            { IfLost.Count: > 0 } => $"In that case, go on with {kept}. No other data set that was read is ahead of it.",
+            { IfLost.Count: > 0 } => $"In that case, recover from {kept}. No other data set that was read is ahead of it.",
             { Comparison.Outcome: CopyOutcome.Newest } =>
                 $"The newest of these data sets is {kept}. It has all writes that the others have applied.",
             _ => $"No data set is proven to have writes that {kept} lacks.",
         };
         return option.Remedy switch
         {
-            Remedy.None => $"The cluster of {kept} serves, so there is nothing to recover from the data sets that were read.",
-            Remedy.Disarm => $"The cluster of {kept} has a leader, and no member is known to differ. Only the alarm is left.",
+            Remedy.None => $"The cluster of {kept} is serving, so there is nothing to recover from the data sets that were read.",
+            Remedy.Disarm => $"The cluster of {kept} has a leader, and no member is known to have different data. "
+                + "Only the alarm remains to be disarmed.",
             Remedy.Resume => $"{newest} Enough members are on its timeline to form a quorum.",
-            Remedy.Replace => $"{newest} Its cluster has a leader, and can replace the members with other data.",
-            Remedy.Force => $"{newest} Too few members can go on with it, so it must begin alone.",
-            _ => newest,
+            Remedy.Replace => $"{newest} Its cluster has a leader, so the steps replace only the members that cannot continue with it.",
+            Remedy.Force => $"{newest} Too few members can continue with this data to form a quorum. "
+                + "The steps therefore use it to start a new single-member cluster, which the other members then rejoin. "
+                + "The new cluster will have only the writes in this data set.",
+            _ => $"{newest} The steps restore the cluster from this backup, so it will have only the writes in that backup.",
         };
     }
 
@@ -287,11 +307,13 @@ internal static class PlanText
         bool endAlike = plan.Options.DistinctBy(option => (option.Kept.Summary.Revision, option.Kept.Summary.LastWriteMs)).Count() == 1;
         return
         [
-            plan.Comparison!.Outcome == CopyOutcome.Branched ? "The timelines have branched: no data set has all writes."
+            plan.Comparison!.Outcome == CopyOutcome.Branched ? "The timelines have diverged: no data set has all writes."
                 : endAlike
-                    ? "The data sets end with the same write, so only their keys show which one is right. Read them on each dashboard."
-                : $"The highest revision is that of {first}, but nothing proves that it has the writes of {others}.",
-            "Choose one timeline. The cluster will lack the writes that only another one has, so keep the data that you set aside.",
+                    ? "The data sets end with the same write, so only their keys can show which one is correct. "
+                        + "Compare the keys on each member's dashboard."
+                : $"The highest revision is that of {first}, but there is no proof that it includes the writes of {others}.",
+            "Choose one timeline. Writes that exist only on another timeline will be missing from the cluster, "
+                + "so keep the data that you set aside.",
         ];
     }
 

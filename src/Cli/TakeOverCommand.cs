@@ -95,7 +95,7 @@ internal static class TakeOverCommand
     /// <summary>The cluster goes on without this command, so ask its members how the takeover has ended.</summary>
     private static async Task<int> FindResultAsync(TakeOverOptions options, string? login, TextWriter output, TextWriter errors)
     {
-        await output.WriteLineAsync("The cluster continues the takeover by itself. Waiting for its result…");
+        await output.WriteLineAsync("The cluster continues the takeover automatically. Waiting for its result…");
         using var timeout = new CancellationTokenSource(ResultTimeout);
         while (!timeout.IsCancellationRequested)
         {
@@ -138,7 +138,8 @@ internal static class TakeOverCommand
 
         if (state is { HasOtherHistory: true, Phase: not "independent" })
         {
-            await output.WriteLineAsync("This cluster may hold the only record of the last writes: run etcdctl snapshot save against it first.");
+            await output.WriteLineAsync(
+                "This cluster may hold the only record of the last writes, so first run etcdctl snapshot save against it.");
             await output.WriteLineAsync($"  to keep its history:   stop the source, then {options.CommandWith("--without-source")}");
             await output.WriteLineAsync("  to keep the source's:  start this cluster with empty data directories");
         }
@@ -166,7 +167,7 @@ internal static class TakeOverCommand
             if (options.Fences)
             {
                 await output.WriteLineAsync("If the source was fenced, it refuses writes until this cluster has reached it and removed the fence.");
-                await output.WriteLineAsync("To check that, run etcdctl alarm list there.");
+                await output.WriteLineAsync("To check that, run etcdctl alarm list against the source.");
             }
 
             return NotDone;
@@ -175,10 +176,11 @@ internal static class TakeOverCommand
         await output.WriteLineAsync("This cluster accepts writes. Point the clients here; their watches continue from their next revision.");
         await output.WriteLineAsync(options is { Fences: true, AcceptsLostSource: false }
             ? $"Stop {state.Source} soon: while etcd 3.4 or 3.5 is fenced, any client can change its users."
-            : $"Stop {state.Source} now, and keep it stopped: it may still accept writes, and these never arrive here.");
-        await output.WriteLineAsync("Remove the flags --follow… only after that: they keep leases alive that clients still renew there.");
+            : $"Stop {state.Source} now, and keep it stopped: it may still accept writes, and they are not replicated to this cluster.");
+        await output.WriteLineAsync("Remove --follow and the --follow-* flags only after that, because they keep alive the leases that "
+            + "clients still renew at the source.");
         await output.WriteLineAsync();
-        await output.WriteLineAsync("The way back:");
+        await output.WriteLineAsync("To roll back:");
         await output.WriteLineAsync($"  before the first write here:  {options.CommandWith("--unfence")}");
         await output.WriteLineAsync("  later:                        stop the clients, etcdctl snapshot save, stop this cluster, etcdutl snapshot restore");
         return 0;
@@ -224,7 +226,7 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
         options.ReadClientArguments(args);
         if (options.Unfences && (options.Fences || options.IsDryRun || options.AcceptsLostSource))
         {
-            options.Errors.Add("--unfence goes back, so it cannot be combined with --fence, --dry-run or --without-source.");
+            options.Errors.Add("--unfence rolls a takeover back, so it cannot be combined with --fence, --dry-run or --without-source.");
         }
 
         return options;

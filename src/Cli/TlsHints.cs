@@ -43,6 +43,6 @@ internal static class TlsHints
         }
 
         bool isAboutTls = text.Contains("certificate", StringComparison.OrdinalIgnoreCase) || text.Contains("SSL", StringComparison.Ordinal);
-        return isAboutTls ? "Name the member's authority with --cacert, and a client certificate with --cert and --key-file." : null;
+        return isAboutTls ? "Pass the member's CA certificate with --cacert, and a client certificate with --cert and --key-file." : null;
     }
 }

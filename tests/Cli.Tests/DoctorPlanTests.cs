@@ -19,7 +19,7 @@ public sealed class DoctorPlanTests
     }
 
     [Theory]
-    [InlineData("The store of a removed member differs from the stores of the other members.", "Only the alarm is left")]
+    [InlineData("The store of a removed member differs from the stores of the other members.", "Only the alarm remains")]
     [InlineData("The stores of the members differ, and no quorum of them has the same one.", "Choose one timeline")]
     public async Task The_alarm_of_an_earlier_release_is_not_just_ended_if_it_is_for_all_members(string cause, string expected)
     {
@@ -65,7 +65,7 @@ public sealed class DoctorPlanTests
         using var member = new EarlierMember { HasHangingPlace = true };
         RecoveryPlan plan = await member.PlanAsync(new CopyListing([new DataCopy(CopyKind.Backup, "old.db", new CopySummary(1, 0, 0, 0, 0), 0)], []));
 
-        Assert.Contains("has not read its backups", Assert.Single(plan.IfUnusable).Text, StringComparison.Ordinal);
+        Assert.Contains("did not finish reading its backups", Assert.Single(plan.IfUnusable).Text, StringComparison.Ordinal);
         Assert.Equal(1, member.BackupReads);
     }
 
@@ -107,8 +107,8 @@ public sealed class DoctorPlanTests
 
         string screen = PrintForcedStart(absence, [backup], []);
 
-        Assert.Contains("Backups that only n2 can reach", screen, StringComparison.Ordinal);
-        Assert.Contains("n2 listed no backups, and may have saved newer ones", screen, StringComparison.Ordinal);
+        Assert.Contains("Backups that only n2 can access", screen, StringComparison.Ordinal);
+        Assert.Contains("n2 did not report any backups, but may have saved newer ones", screen, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class PlanTextTests
         string screen = Print([Damaged(1), backup]);
 
         Assert.Contains("The newest of these data sets is backup chain 1.", screen, StringComparison.Ordinal);
-        Assert.Contains($"{Damage}. So the plan does not go on with it.", screen, StringComparison.Ordinal);
+        Assert.Contains($"{Damage}. The plan therefore does not recover from it.", screen, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -53,7 +53,8 @@ public sealed class PlanTextTests
 
         string screen = Print([Damaged(1) with { Kind = CopyKind.Directory }, leader]);
 
-        Assert.Contains($"The data of n1 in /data is damaged: {Damage}. A start does not mend that.", screen, StringComparison.Ordinal);
+        Assert.Contains(
+            $"The data of n1 in /data is damaged: {Damage}. Starting the member does not repair it.", screen, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -52,7 +52,7 @@ public sealed class TakeOverCommandTests
         (int code, string output) = await RunAsync("--endpoints", member.Url);
 
         Assert.Equal(0, code);
-        Assert.Contains("The cluster continues the takeover by itself.", output, StringComparison.Ordinal);
+        Assert.Contains("The cluster continues the takeover automatically.", output, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -124,7 +124,7 @@ public sealed class TlsCommandTests : IDisposable
         UserCertificate issued = await IssueAsync("shop");
         File.Delete(PathOf("issued.txt"));
 
-        Assert.Contains("nothing is withdrawn", await RunAsync(1, "withdraw", "shop", _directory), StringComparison.Ordinal);
+        Assert.Contains("nothing is revoked", await RunAsync(1, "withdraw", "shop", _directory), StringComparison.Ordinal);
         Assert.Contains("has not issued it", await RunAsync(1, "withdraw", PathOf("ca.pem"), _directory), StringComparison.Ordinal);
         Assert.Empty(Secret.Notes.Withdrawals);
         await RunAsync(0, "withdraw", "shop", _directory, "--unlisted");

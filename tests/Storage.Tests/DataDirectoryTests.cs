@@ -72,7 +72,7 @@ public sealed class DataDirectoryTests
     }
 
     [Theory]
-    [InlineData("META", "create the folder 'member'")]
+    [InlineData("META", "create a 'member' folder")]
     [InlineData("default.etcd/member/META", "it holds 'default.etcd'")]
     [InlineData("member/list.txt", "it holds 'list.txt'")]
     [InlineData("restoring/LOCK", "a restore into this directory")]
@@ -90,7 +90,7 @@ public sealed class DataDirectoryTests
         ForeignFiles.ThrowIfBesideOtherData(_disk, inner);
         Live();
         StorageException refusal = Assert.Throws<StorageException>(() => ForeignFiles.ThrowIfBesideOtherData(_disk, inner + "/"));
-        Assert.Contains("move the folder 'member' into this directory", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("move the 'member' folder into this directory", refusal.Message, StringComparison.Ordinal);
 
         CreateFile("data", "member", "META");
         ForeignFiles.ThrowIfBesideOtherData(_disk, inner);

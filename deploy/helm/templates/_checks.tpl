@@ -2,7 +2,7 @@
 {{- define "webetcd.check" -}}
 {{- $backup := .Values.backup -}}
 {{- if and (or $backup.schedule $backup.continuous) (not (or $backup.s3.url $backup.existingClaim)) -}}
-  {{- fail "Backups need a place: set backup.s3.url or backup.existingClaim." -}}
+  {{- fail "Backups need a location: set backup.s3.url or backup.existingClaim." -}}
 {{- end -}}
 {{- with .Values.restore -}}
   {{- $isFolder := or (hasSuffix "/" .from) (has .from (list "/backups" (trimSuffix "/" $backup.s3.url))) -}}
@@ -23,7 +23,7 @@
   {{- fail "tls.client.requireCertificates needs tls.client.enabled." -}}
 {{- end -}}
 {{- if and .Values.auth.enabled .Values.config.follow -}}
-  {{- fail "A copy gets its users from the followed cluster: set auth.enabled=false together with config.follow." -}}
+  {{- fail "A standby cluster gets its users from its source: set auth.enabled=false together with config.follow." -}}
 {{- end -}}
 {{- if .Values.ingress.enabled -}}
   {{- if not .Values.ingress.host -}}
@@ -50,7 +50,7 @@
   {{- fail "force-new-cluster would make a cluster of each member. docs/kubernetes.md says how to recover." -}}
 {{- end -}}
 {{- if and (has "initial-cluster-state" $flags) (include "webetcd.isRestored" .) -}}
-  {{- fail "Remove config.initial-cluster-state and its variable: the chart's own value keeps a restored release from founding an empty cluster." -}}
+  {{- fail "Remove config.initial-cluster-state and its variable: the chart's own value keeps a restored release from bootstrapping an empty cluster." -}}
 {{- end -}}
 {{- if and .Values.service.nodePort (eq .Values.service.type "ClusterIP") -}}
   {{- fail "service.nodePort needs service.type NodePort or LoadBalancer." -}}

@@ -89,7 +89,7 @@ the disruption budget. So the first ready pod stops while all unready pods below
   {{- end -}}
   {{- if and $authority (not $isSame) -}}
     {{- fail (join "\n" (list
-      "The authority of the peer port cannot be changed pod by pod: members with the old one and the new one refuse each other."
+      "The CA of the peer port cannot be changed pod by pod: members with the old one and the new one refuse each other."
       "Stop all members, and then repeat this upgrade. The volumes keep the data, and clients wait until the members are back:"
       (printf "  %s delete statefulset %s --cascade=foreground" (include "webetcd.kubectl" $) (include "webetcd.name" $)))) -}}
   {{- end -}}

@@ -99,7 +99,7 @@ internal static class PlaygroundCommand
         Console.WriteLine($"  etcdctl --endpoints {endpoints} endpoint status -w table");
         Console.WriteLine();
         Console.WriteLine($"Data and logs are in {directory}.");
-        Console.WriteLine("The page Cluster has lessons, and buttons for all experiments. You can also type commands here:");
+        Console.WriteLine("The Cluster page has lessons, and buttons for all experiments. You can also type commands here:");
         Console.WriteLine();
         Console.WriteLine(PlaygroundLine.HelpText);
     }

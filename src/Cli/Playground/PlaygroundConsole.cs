@@ -46,7 +46,8 @@ internal sealed class PlaygroundConsole(IReadOnlyList<PlaygroundNode> places, Ex
             }
         }
 
-        IEnumerable<string> healing = view.Nodes.Select(node => node.Healing?.Describe(node.Name, $"Type replace {node.Number} to go on.")).OfType<string>();
+        IEnumerable<string> healing = view.Nodes.Select(node => node.Healing?.Describe(node.Name,
+            $"Type replace {node.Number} to continue.")).OfType<string>();
         return string.Join('\n', nodes.Select((node, i) => $"  {node.Name}  {DescribeNode(node, states[i], names)}").Concat(healing));
     }
 

@@ -53,7 +53,7 @@ internal sealed partial class ClientCertificates(SecretFolder folder, DateTimeOf
             lines.Add($"Damaged lines of {folder.Issued.Path} are left out: {damagedLines}.");
         }
 
-        lines.AddRange(["", $"{Unlisted}.", "The page Cluster and /api/v1/cluster show root the certificates that are in use."]);
+        lines.AddRange(["", $"{Unlisted}.", "The Cluster page and /api/v1/cluster show root the certificates that are in use."]);
         return string.Join('\n', lines);
     }
 
@@ -75,19 +75,20 @@ internal sealed partial class ClientCertificates(SecretFolder folder, DateTimeOf
         if (covered.Length == 0 && !isFile && !isUnlisted)
         {
             throw new IOException(
-                $"{folder.Issued.Path} lists no certificate for {what}, so nothing is withdrawn. {Unlisted}: for those, add --unlisted.");
+                $"{folder.Issued.Path} lists no certificate for {what}, so nothing is revoked. {Unlisted}: for those, add --unlisted.");
         }
 
         ClusterSecret after = before.With(added)
-            ?? throw new IOException($"{folder.SecretFile} has no room for another withdrawal. Rotate the secret, which ends all certificates.");
+            ?? throw new IOException(
+                $"{folder.SecretFile} has no room for another revocation. Rotate the secret, which invalidates all certificates.");
         folder.ReplaceSecret(after);
         IEnumerable<string> table = covered.Length == 0 ? [] : Table(covered, after);
         return string.Join('\n', [$"{folder.SecretFile} now withdraws {Describe(added)}.", .. table]) + $"""
 
 
             Copy {folder.SecretFile} to all members now. Each then refuses such certificates, and closes their connections within seconds.
-            A member of an earlier release goes on accepting them.
-            The page Cluster must show {after.Notes.Withdrawals.Count} under "Withdrawals" for each member.
+            A member of an earlier release continues to accept them.
+            The Cluster page must show {after.Notes.Withdrawals.Count} under "Revocations" for each member.
             The user's password and tokens stay valid. 'webetcd tls client' issues a new certificate.
             """;
     }
@@ -112,7 +113,7 @@ internal sealed partial class ClientCertificates(SecretFolder folder, DateTimeOf
         }
         catch (CryptographicException error)
         {
-            throw new IOException($"cannot withdraw {path}: {error.Message.TrimEnd('.')}.", error);
+            throw new IOException($"cannot revoke {path}: {error.Message.TrimEnd('.')}.", error);
         }
     }
 

@@ -62,7 +62,7 @@ internal static class TlsCommand
         folder.Replace(before with { Notes = before.Notes with { BrowserNames = names } });
         string files = string.Join(" and ", before.Generations.Select(generation => folder.BrowserFileOf(generation.Number)));
         return $"""
-            Import {files} into the browser as an authority for web sites, in place of an earlier one.
+            Import {files} into the browser as a certificate authority (CA) for web sites, replacing any earlier one.
             The browser then trusts the members as {names}, and no other site.
             That must include all hosts of a member's client URLs, and its --tls-extra-names.
 
@@ -96,7 +96,7 @@ internal static class TlsCommand
 
     private static string NextSteps(SecretFolder folder, ClusterSecret secret)
     {
-        const string Wait = "When that is done, and the page Cluster or 'webetcd doctor' shows that all members have this file";
+        const string Wait = "When that is done, and the Cluster page or 'webetcd doctor' shows that all members have this file";
         const string Begin = "A rotation begins with 'webetcd tls rotate trust'.";
         int newest = secret.Generations.Max(generation => generation.Number);
         return secret.Stage switch
@@ -117,7 +117,7 @@ internal static class TlsCommand
             _ when newest > 1 => $"""
                 Clients must stop trusting generation {newest - 1}. Until they do, a thief of the old secret can pose as a member:
                   Give all clients the new {folder.AuthorityFile}, and restart them.
-                  Remove the authority of generation {newest - 1} from Java's key stores and from browsers.
+                  Remove the CA of generation {newest - 1} from Java's key stores and from browsers.
                 {Begin}
                 """,
             _ => Begin,

@@ -54,7 +54,7 @@ internal static class ConsoleFindings
                 FindingLevel.Error,
                 FindingCodes.SourceOtherHistory,
                 "The cluster was restored or replaced",
-                "It has another history now. The pages show the keys from before, and no new changes.",
+                "Its history is different now. The dashboard shows the keys from before that, and no new changes.",
                 "Export the keys that you still need, then start the console again.");
         }
         else if (source.Problem is { } problem)
@@ -83,7 +83,8 @@ internal static class ConsoleFindings
                 $"The alarm {alarm.Key} is active",
                 isFull ? $"The database of {names} has reached its quota, so puts are refused." : $"It was raised for {names}. Writes are refused.",
                 isFull
-                    ? "Look at Space for the largest folders. Then compact, defragment each member, and disarm the alarm, with etcdctl."
+                    ? "Look for the largest folders on the Space page. Then compact, defragment each member, and disarm the alarm, "
+                        + "with etcdctl."
                     : "Read the log of that member, and replace it if its data differs. Then disarm the alarm with etcdctl.");
         }
     }
@@ -117,7 +118,8 @@ internal static class ConsoleFindings
                 FindingCodes.MemberUnreachable,
                 $"No answer from {string.Join(", ", silent.Select(static member => member.Name))}",
                 string.Join(' ', silent.Select(static member => $"{member.Name}: {member.Problem?.TrimEnd('.')}.")),
-                "Check that etcd runs there. If it has another address from this machine, add that to the console's endpoints.")
+                "Check that etcd is running there. If this machine reaches it at a different address, "
+                    + "add that address to the console's endpoints.")
             {
                 Subject = string.Join(", ", silent.Select(static member => member.Name)),
             };
@@ -132,7 +134,7 @@ internal static class ConsoleFindings
                     FindingCodes.StoreNearlyFull,
                     $"The database of {member.Name} is nearly full",
                     $"It has {Units.Bytes(status.DatabaseBytes)} of {Units.Bytes(status.QuotaBytes)}, and uses {Units.Bytes(status.UsedBytes)} of that.",
-                    "Look at Space for the largest folders. Then compact and defragment with etcdctl.")
+                    "Look for the largest folders on the Space page. Then compact and defragment with etcdctl.")
                 {
                     Subject = member.Name,
                 };

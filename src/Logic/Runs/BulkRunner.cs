@@ -27,10 +27,11 @@ internal sealed class BulkRunner(
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(2);
 
     private static readonly EtcdError Superseded = new(
-        StatusCode.FailedPrecondition, "This run has stopped, because another action has undone, finished, repeated or dismissed it.");
+        StatusCode.FailedPrecondition,
+            "This bulk operation has stopped, because another action has undone, finished, repeated or dismissed it.");
 
     private static readonly EtcdError Outrun = new(
-        StatusCode.FailedPrecondition, "The undone run has written more keys while this undo began. Undo that run once more.");
+        StatusCode.FailedPrecondition, "The bulk operation wrote more keys while this undo was starting. Undo it once more.");
 
     private readonly bool _isOtherCluster = log.Limits.IsOtherCluster;
     private readonly List<RecordedChange> _changes = [];
@@ -94,7 +95,7 @@ internal sealed class BulkRunner(
 
     /// <summary>Replaces the usual text of <see cref="Failure"/>, which may advise to try again; null if that text fits.</summary>
     public string? FailureText => Failure is { } failure && failure != Superseded && IsHalfReplaced
-        ? $"{ErrorText.CauseOf(failure)} A repetition could replace text twice, so finish this run or undo it."
+        ? $"{ErrorText.CauseOf(failure)} Repeating it could replace text twice, so finish this bulk operation or undo it."
         : null;
 
     /// <summary>The memory that the plan takes.</summary>

@@ -14,9 +14,10 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
     /// <exception cref="EtcdException">The run goes on, it needs its file, or its keys cannot be read.</exception>
     public async Task<BulkPlan> FinishAsync(UnfinishedRun run, CallContext call)
     {
-        string? obstacle = run.IsRunning ? "This run is still being written."
-            : run.NeedsFile ? "The cluster has not kept the file of this run. Send the same file again, which continues the run."
-            : run.Action is null ? "The cluster has not kept which keys this run was to write. Undo the run, and then start it anew."
+        string? obstacle = run.IsRunning ? "This bulk operation is still being written."
+            : run.NeedsFile ? "The cluster has not kept the file of this bulk operation. Send the same file again to continue it."
+            : run.Action is null ? "The cluster has no record of which keys this bulk operation was meant to write. "
+                + "Undo it, and then start it again."
             : null;
         if (obstacle is not null)
         {
@@ -52,7 +53,8 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
             { Replace: { } replace } => PlanReplacementAsync(replace, call),
             { ReplaceWords: { } replace } => PlanReplacementAsync(replace, call),
             _ when RunMark.TryParse(action.UndoRun) is { } mark => undoPlanner.PlanAsync(mark, changes, call),
-            _ => throw new EtcdException(StatusCode.FailedPrecondition, "This member does not know this kind of run. Finish it on a newer member."),
+            _ => throw new EtcdException(StatusCode.FailedPrecondition,
+                "This member does not know this kind of bulk operation. Finish it on a newer member."),
         };
     }
 

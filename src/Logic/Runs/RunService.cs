@@ -28,7 +28,7 @@ internal sealed class RunService(
     // A run that waits sends heartbeats. Without an entry for this long it counts as cut short, and its fence stops it if it only seems so.
     private const long RunningMs = 10_000;
 
-    private static readonly EtcdError StillRunning = new(StatusCode.FailedPrecondition, "This run is still being written.");
+    private static readonly EtcdError StillRunning = new(StatusCode.FailedPrecondition, "This bulk operation is still being written.");
 
     private readonly Lock _gate = new();
     private readonly List<BulkRunner> _runners = [];
@@ -51,7 +51,8 @@ internal sealed class RunService(
     /// <exception cref="EtcdException">The caller has no such unfinished run.</exception>
     public async Task<UnfinishedRun> FindAsync(RunMark mark, CallContext call) =>
         (await ListAsync(call)).FirstOrDefault(run => run.Mark == mark)
-        ?? throw new EtcdException(StatusCode.NotFound, "You have no such unfinished run. It may have been finished, undone or dismissed.");
+        ?? throw new EtcdException(StatusCode.NotFound,
+            "You have no such unfinished bulk operation. It may have been finished, undone or dismissed.");
 
     /// <summary>Starts a run. If the caller has left the same action unfinished, the run takes its place, and so stops it.</summary>
     /// <exception cref="EtcdException">The run cannot start. Nothing was written.</exception>
@@ -67,7 +68,8 @@ internal sealed class RunService(
         ];
         if (ended.Any(run => run.IsRunning && run.Record.Mark == undone))
         {
-            throw new EtcdException(StatusCode.FailedPrecondition, "This run is still being written. Undo it when it has ended.");
+            throw new EtcdException(StatusCode.FailedPrecondition,
+                "This bulk operation is still being written. Undo it when it has ended.");
         }
 
         if (plan.FirstRevision is not null && ended.Any(run => run.IsRunning))
@@ -78,7 +80,8 @@ internal sealed class RunService(
         if (await RunHistory.HasOutrunAsync(history, plan, call))
         {
             throw new EtcdException(
-                StatusCode.FailedPrecondition, "The run has written more keys since the dry run of this undo. Repeat the dry run.");
+                StatusCode.FailedPrecondition,
+                    "The bulk operation has written more keys since the dry run of this undo. Repeat the dry run.");
         }
 
         // One mark has one undo, which writes the values of the mark's revision. So no key may have changed since then.
@@ -106,7 +109,8 @@ internal sealed class RunService(
 
             if (_runners.Count > 0 && _runners.Sum(static other => other.Bytes) + runner.Bytes > budget?.Largest(Ceilings.Plans))
             {
-                throw new EtcdException(StatusCode.ResourceExhausted, "Other runs take the memory for this one. Try again when they have ended.");
+                throw new EtcdException(StatusCode.ResourceExhausted,
+                    "Other bulk operations are using the memory that this one needs. Try again when they have finished.");
             }
 
             _runners.Add(runner);

@@ -165,14 +165,14 @@ internal static class RunSteps
 
     private static string Explain(StepLimit limit, LimitRow? folder)
     {
-        const string Steps = "The run takes several steps, so programs can see a part of it.";
+        const string Steps = "The operation takes several steps, so programs can see a part of it.";
         return limit switch
         {
             StepLimit.Rate => $"The folder {KeyText.Format(folder!.Folder.Span)} is limited to "
-                + $"{Units.Plural(folder.MaxWritesPerSecond, "write", "writes")} a second. {Steps}",
+                + $"{Units.Plural(folder.MaxWritesPerSecond, "write", "writes")} per second. {Steps}",
             StepLimit.Events => $"With the previous values, these changes exceed the 4 MiB that a watcher accepts by default. {Steps}",
             StepLimit.OtherCluster => "The writes go to another cluster and take several steps, so programs can see a part of them. "
-                + "If this node stops meanwhile, nothing shows that the run is unfinished.",
+                + "If this node stops meanwhile, nothing shows that the operation is unfinished.",
             _ => $"This is too much for one request. {Steps}",
         };
     }

@@ -33,7 +33,7 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
             await ListAsync(since with { Origin = new OriginFilter(Client: run.Word), DetectsHiddenChanges = true }, log, call);
         if (changes is not [.., { Origin: { } first }])
         {
-            throw new EtcdException(StatusCode.NotFound, "The history has no change of this run that you may read.");
+            throw new EtcdException(StatusCode.NotFound, "The history has no change of this bulk operation that you may read.");
         }
 
         // Clients choose their names, so another user can repeat a mark. The run's own user may have finished it from another address.

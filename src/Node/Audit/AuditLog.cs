@@ -78,7 +78,8 @@ internal sealed partial class AuditLog : IFindingSource, IDisposable
                 FindingLevel.Warning,
                 FindingCodes.AuditLogHangs,
                 "The audit log is not written",
-                $"Its lines have waited for {Units.AgeInSentence(wait)}. The member serves on, and drops lines when their queue is full.",
+                $"Its lines have waited for {Units.AgeInSentence(wait)}. "
+                    + "The member keeps serving, and drops lines when their queue is full.",
                 "Check the disk of --audit-log, or the programs that read stdout and stderr. If a write has failed, the member's log says why.");
         }
     }

@@ -36,7 +36,8 @@ internal static class BackupEncryption
     {
         if (!BackupCipher.IsSupported(header))
         {
-            throw new IOException($"{address} is encrypted by a later release, or is incomplete.", new CryptographicException("unknown header"));
+            throw new IOException(
+                $"{address} was encrypted by a later release, or is incomplete.", new CryptographicException("unknown header"));
         }
 
         using BackupCipher cipher = new(key, header);
@@ -64,7 +65,7 @@ internal static class BackupEncryption
         }
         catch (CryptographicException error)
         {
-            string cause = number == 0 ? "the key is wrong, or the file was changed" : "the file was changed or cut off";
+            string cause = number == 0 ? "the encryption key is wrong, or the file was modified" : "the file was modified or truncated";
             throw new IOException($"{address} cannot be decrypted: {cause}.", error);
         }
     }
@@ -313,7 +314,8 @@ internal static class StoredBytes
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new IOException($"The backup could not be read to its end: {buffer.Length} bytes did not come within {ReadTimeout.TotalSeconds:0} s.");
+            throw new IOException(
+                $"The backup could not be read completely: {buffer.Length} bytes did not arrive within {ReadTimeout.TotalSeconds:0} s.");
         }
     }
 }

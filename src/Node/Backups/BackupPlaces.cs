@@ -67,7 +67,8 @@ internal static class BackupPlaces
 
     private static S3Address ParseBucket(string address) => S3Address.Parse(address) ?? throw new IOException("The address of a bucket must be like s3://bucket/folder.");
 
-    private static IOException NoBackup(string address) => new($"There is no backup in {address}: no name ends with .db, .db.enc, .db.gz or .db.zip.");
+    private static IOException NoBackup(string address) => new(
+        $"There is no backup in {address}: no file name ends with .db, .db.enc, .db.gz or .db.zip.");
 }
 
 /// <param name="IsNewest">The user gave a folder, and this is the newest backup in it.</param>

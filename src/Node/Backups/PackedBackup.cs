@@ -55,7 +55,8 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
             else
             {
                 // Other content is not unpacked any further: a small file could fill the disk.
-                return IsPacked ? throw new IOException($"{address} is compressed, and is incomplete or holds no backup.") : content;
+                return IsPacked ? throw new IOException(
+                    $"{address} is compressed, and is incomplete or does not contain a backup.") : content;
             }
 
             IsPacked = true;
@@ -117,7 +118,7 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
         {
             if (entry.IsEncrypted)
             {
-                throw new IOException($"{address} is a zip archive with a password: unpack it first.");
+                throw new IOException($"{address} is a password-protected zip archive: unpack it first.");
             }
 
             await using Stream content = await entry.OpenAsync(cancellation);

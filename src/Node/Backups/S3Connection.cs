@@ -71,7 +71,7 @@ internal static class S3Connection
         return profile?.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } profileOptions
             ? Credentials(profileOptions.AccessKey, profileOptions.SecretKey, profileOptions.Token)
             : throw new IOException(
-                "No keys for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or write them into ~/.aws/credentials."
+                "No credentials for the bucket: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add them to ~/.aws/credentials."
                 + (ReadVariable("AWS_WEB_IDENTITY_TOKEN_FILE") is null ? "" : " A web identity (IRSA) is not supported."));
     }
 
@@ -88,7 +88,7 @@ internal static class S3Connection
         catch (Exception error) when (error is AmazonClientException or InvalidDataException)
         {
             // The library's message quotes the invalid line, which may contain a secret.
-            throw new IOException("The file with the keys for the bucket (~/.aws/credentials or ~/.aws/config) is not valid.");
+            throw new IOException("The file with the credentials for the bucket (~/.aws/credentials or ~/.aws/config) is not valid.");
         }
     }
 

@@ -331,12 +331,13 @@ internal sealed class S3Calls(S3Address address)
         return (error.StatusCode, code) switch
         {
             (_, NoBucket) => "there is no such bucket",
-            (_, "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "InvalidToken" or "ExpiredToken") => $"{answer}: it rejects the keys",
+            (_, "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "InvalidToken" or "ExpiredToken") =>
+                $"{answer}: it rejects the credentials",
             (_, "InvalidObjectState") => $"{answer}: the file is archived; restore it in the store first",
             (_, "RequestTimeTooSkewed") => $"{answer}: the clock of this machine differs too much from that of the store",
             (_, "AllAccessDisabled" or "AccountProblem" or "NotSignedUp") => $"{answer}: the account or the bucket is disabled",
             (_, "QuotaExceeded") => $"{answer}: the quota of the bucket is used up",
-            (HttpStatusCode.Forbidden, "AccessDenied" or "Forbidden" or "") => $"{answer}: the keys lack the permission",
+            (HttpStatusCode.Forbidden, "AccessDenied" or "Forbidden" or "") => $"{answer}: the credentials lack the required permission",
             (HttpStatusCode.MovedPermanently, _) or (_, "AuthorizationHeaderMalformed") => $"{answer}: the bucket is in another region",
             _ => answer,
         };

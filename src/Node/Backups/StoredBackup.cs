@@ -133,7 +133,8 @@ internal sealed class StoredBackup(string address, Func<bool, BackupKey?> choose
         {
             if (packed.IsPacked && !BackupHash.HasWholeSectors(file))
             {
-                throw new IOException($"{address} is compressed, and is incomplete or holds no backup: it unpacks to {file.Length} bytes.");
+                throw new IOException(
+                    $"{address} is compressed, and is incomplete or does not contain a backup: it unpacks to {file.Length} bytes.");
             }
         }
     }

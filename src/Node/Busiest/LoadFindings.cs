@@ -124,7 +124,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
             "One key makes most of the history",
             $"It was written {Units.Count(key.Load.Writes)} times in the last {Units.ReportPeriod(minute.Duration)}, which is "
                 + $"{LoadText.Share(key.Load.Bytes, minute.Total.Bytes)} of all written bytes. Each version stays until a compaction.",
-            "The Busiest page shows what changes in it. Let its client write less often, or limit the writes of its folder.")
+            "The Busiest page shows what changes in it. Make its client write less often, or limit the writes of its folder.")
         {
             Names = $"The key is {LoadText.Key(key.Key.Span)}, written by {LoadText.Client(key.Client)}.",
         };

@@ -28,8 +28,8 @@ internal sealed class ClusterConsole(SourceSurvey survey, CopyCluster copy, Foll
             // A learner lists no members. etcd's gRPC proxy lists proxies, and answers with the status of a member that is not among them.
             throw new IOException(source.Members.Count == 0
                 ? $"{source.Name} is a learner, which gives out no keys. Name a voting member."
-                : $"{source.Name} seems to be etcd's gRPC proxy: it hides the members and caches reads, so a copy cannot follow it. "
-                    + "Name a member, such as one of the proxy's --endpoints.");
+                : $"{source.Name} seems to be etcd's gRPC proxy: it hides the members and caches reads, "
+                    + "so the console cannot replicate it. Name a member, such as one of the proxy's --endpoints.");
         }
 
         if (source.LeaderId == 0)

@@ -287,7 +287,7 @@ internal sealed class ConsoleOptions()
 
         if (At is not null || Chain.Length > 0)
         {
-            Errors.Add("--at and --chain are for the folder of a continuous backup. For a running etcd, choose the time on the page Keys.");
+            Errors.Add("--at and --chain are for the folder of a continuous backup. For a running etcd, choose the time on the Keys page.");
         }
 
         if (_certificateFile is null != _keyFile is null)

@@ -36,7 +36,8 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         if (options.Join.ClusterSize > 1)
         {
             // With --join, a start fails only if the process cannot ask to be replaced.
-            return $"{DamageChecks.DiskWarning} If the other members have a quorum, --join replaces this member when it starts empty. "
+            return $"{DamageChecks.DiskWarning} If the other members have a quorum, --join replaces this member when "
+                + "it starts without data. "
                 + RecoverySteps.SetAside(advice.Self(memberId), DamageChecks.FolderLabel);
         }
 
@@ -77,12 +78,12 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
             IEnumerable<string> endpoint = options.Member.AdvertiseClientUrls.Take(1).Select(url => $"--endpoints={UrlText.Of(url)}");
             string save = CommandText.Of(["etcdctl", .. endpoint, "snapshot", "save", "rescue.db"]);
             var rescue = new RecoveryStep(StepKind.SaveCopy, [], "Stop the clients, and save a backup", save);
-            _restore = "Do not restart this member yet: the damage is outside its values, so nothing need be lost."
+            _restore = "Do not restart this member yet. Its stored values are not the damaged part, so you can recover without losing data."
                 + RestoreSteps(memberId, ["rescue.db"], rescue);
             return _restore;
         }
 
-        _restore = "The member is looking for its newest sound backup. Do not delete its data.";
+        _restore = "The member is looking for its newest intact backup. Do not delete its data.";
         return _restore = await DescribeRestoreAsync(memberId, directoryId, cancellation);
     }
 
@@ -133,7 +134,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
                     : Advise("A restore loses the writes since that backup.", backup);
             }
 
-            problem = $"{place} has no sound backup that is proven to be from this cluster";
+            problem = $"{place} has no intact backup that is proven to be from this cluster";
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or OperationCanceledException)
         {
@@ -152,7 +153,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         try
         {
             string? sound = await SoundBackups.FindNewestAsync(place, names, new BackupKeyFile(options.Backups.KeyFile).Read(), cancellation);
-            return sound is null ? default : (place.AddressOf(sound), $"Its newest sound backup is {place.AddressOf(sound)}.");
+            return sound is null ? default : (place.AddressOf(sound), $"Its newest intact backup is {place.AddressOf(sound)}.");
         }
         catch (OperationCanceledException) when (names.Count > 0)
         {

@@ -24,7 +24,7 @@ internal static class DirectoryCopy
         using var overlay = new OverlayDisk(disk);
         using var storage = NodeStorage.Open(options with { GuardsAgainstEtcd = false }, overlay, TimeProvider.System, new SilentObserver());
         RecoveredState recovered = storage.Recovered;
-        NodeIdentity identity = recovered.Identity ?? throw new StorageException("has no data of a member", options.DataDirectory);
+        NodeIdentity identity = recovered.Identity ?? throw new StorageException("does not contain a member's data", options.DataDirectory);
         if (revisions.Count == 0)
         {
             Verify(storage.Verifier);
@@ -71,7 +71,8 @@ internal static class DirectoryCopy
             DataDirectory = options.DataDirectory,
             RestoreArguments = MemberFlags.ForRestore(machine.Membership, identity.MemberId, options.DataDirectory, logDirectory),
         };
-        string[] problems = recovered.DiscardedLogEnd is { IsCutShort: true } cut ? [$"The end of {cut.Path} is missing: the file was cut short."] : [];
+        string[] problems = recovered.DiscardedLogEnd is { IsCutShort: true } cut ? [$"The end of {cut.Path} is missing: "
+            + "the file was truncated."] : [];
         string[] unverified = storage.Verifier.Failure is { } failure ? [$"The data of {name} was not checked for damage: {failure.TrimEnd('.')}."] : [];
         return new CopyListing([copy], [.. problems, .. unverified]);
     }

@@ -28,7 +28,8 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
             .Select(copy => $"{copy.Name} has stopped serving, and keeps its data: {copy.Reason}. ");
         string cause = string.Concat(stops)
             + string.Concat(Copies.GroupBy(copy => copy.Summary).Select(Describe))
-            + "This happens when disks are set back, as by snapshots of machines. Each timeline may have acknowledged writes that the other lacks.";
+            + "This happens when disks are rolled back, for example to machine snapshots. "
+            + "Each timeline may have acknowledged writes that the other lacks.";
         return new Finding(FindingLevel.Error, FindingCodes.HistoriesDiffer, Title, cause, RecoverySteps.AskDoctor)
         {
             IsNotifiedAtOnce = true,
@@ -36,7 +37,8 @@ internal sealed record DivergenceCase(IReadOnlyList<MemberHistory> Copies, bool 
     }
 
     private static string Describe(IGrouping<CopySummary?, MemberHistory> members) =>
-        members.Key is { } summary ? $"The timeline of {NamesOf(members)}: {summary.Describe()}. " : $"Nothing is known of {NamesOf(members)}. ";
+        members.Key is { } summary ? $"The timeline of {NamesOf(members)}: {summary.Describe()}. " : $"The state of {NamesOf(members)} is "
+            + "not known. ";
 
     private static string NamesOf(IEnumerable<MemberHistory> members) => string.Join(", ", members.Select(member => member.Name));
 }

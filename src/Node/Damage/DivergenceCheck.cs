@@ -63,7 +63,8 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
             {
                 if (compactions == MaxCompactions)
                 {
-                    Remember(peers.Links.ToDictionary(link => link.MemberId, _ => "compactions have overtaken the comparison"));
+                    Remember(peers.Links.ToDictionary(link => link.MemberId, _ =>
+                        "compactions removed the revisions before they could be compared"));
                     throw;
                 }
             }
@@ -87,9 +88,9 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
                     FindingCodes.StoreUncompared,
                     $"The store of {name} could not be compared",
                     $"It may differ from the store of this node: {failure.Reason}.",
-                    $"If {name} is catching up, wait: the comparison is repeated. Otherwise run {RecoverySteps.Doctor}, "
-                    + "and delete no data: the member that differs may have the newest writes. "
-                    + "After a restore, restore all members to the same state.")
+                    $"If {name} is catching up, wait: the comparison is repeated automatically. "
+                        + $"Otherwise run {RecoverySteps.Doctor}, and do not delete any data, because the member that differs may have the "
+                        + "newest writes. If this began with a restore, restore all members to the same state.")
                 {
                     Subject = name,
                 };
@@ -142,7 +143,7 @@ internal sealed class DivergenceCheck(StateReader reader, EtcdStateMachine state
 
             if (error != EtcdErrors.FutureRevision)
             {
-                return new Answer(member, null, $"it gave no hash ({error.Message})");
+                return new Answer(member, null, $"it returned no hash ({error.Message})");
             }
 
             await Task.Delay(RetryInterval, time, cancellation);

@@ -40,7 +40,7 @@ internal sealed class KeptFolderDisk(IDisk disk, string member, string folder, b
     private static bool IsIn(string path, string directory) =>
         path == directory || path.StartsWith(directory + Path.DirectorySeparatorChar, StringComparison.Ordinal);
 
-    private NotSupportedException ReadOnly() => new($"{folder} is only read");
+    private NotSupportedException ReadOnly() => new($"{folder} is opened read-only");
 
     private string Map(string path) => hasMovedLog && IsIn(path, _log) ? folder + path[_log.Length..]
         : IsIn(path, member) ? folder + path[member.Length..]

@@ -34,7 +34,7 @@ internal sealed class KeptFolders(NodeOptions options)
         }
         catch (Exception error) when (error is TimeoutException or IOException or UnauthorizedAccessException)
         {
-            string problem = $"{options.Member.Name} could not search its data directory for folders {Prefix}-*: {error.Message}";
+            string problem = $"{options.Member.Name} could not search its data directory for {Prefix}-* folders: {error.Message}";
             return listing with { Problems = [.. listing.Problems, problem] };
         }
     }

@@ -42,8 +42,10 @@ internal static class LocalCopies
         {
             // The outer message of a start advises to replace the member.
             string reason = (error.InnerException as StorageException ?? error).Message;
-            string ifDamaged = StorageException.FindDamage(error) is null ? "" : $" Otherwise it cannot start with this data: {RecoverySteps.MendDamage}.";
-            string problem = $"{directory} could not be read: {reason.TrimEnd('.')}. If its member runs, ask it with --endpoints.{ifDamaged}";
+            string ifDamaged = StorageException.FindDamage(error) is null ? "" : " Otherwise the member cannot start with this data: "
+                + $"{RecoverySteps.MendDamage}.";
+            string problem = $"{directory} could not be read: {reason.TrimEnd('.')}. "
+                + $"If its member is running, pass the member's address in --endpoints instead.{ifDamaged}";
             return Failure(problem) with { KeptFolders = kept };
         }
     }
@@ -53,7 +55,7 @@ internal static class LocalCopies
         string member = Path.Combine(directory, "member");
         if (!Directory.EnumerateDirectories(directory).Contains(member))
         {
-            return Failure($"{directory} has no folder 'member'.");
+            return Failure($"{directory} has no 'member' folder.");
         }
 
         string? logDirectory = LogDirectoryOf(member);
@@ -69,7 +71,8 @@ internal static class LocalCopies
         bool hasMovedLog = disk.List(folder).Any(KeptFolderDisk.IsLogFile);
         if (logDirectory is not null && !hasMovedLog)
         {
-            return Failure($"{folder} lacks its WAL. Move the files {RecoverySteps.LogFilePrefix}* that it had in {logDirectory} into this folder.");
+            return Failure($"The WAL is missing from {folder}. Move the {RecoverySteps.LogFilePrefix}* files that the member had in "
+                + $"{logDirectory} into this folder.");
         }
 
         var view = new KeptFolderDisk(disk, Path.Combine(directory, "member"), folder, hasMovedLog);

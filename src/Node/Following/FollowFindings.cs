@@ -28,8 +28,10 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                     FindingLevel.Warning,
                     FindingCodes.SourceStillChanges,
                     "The old cluster still changes",
-                    string.Create(CultureInfo.InvariantCulture, $"This cluster has taken over from {status.Source}, which has {status.SourceWritesPerSecond:0.#} new revisions a second. What clients write there is missing here."),
-                    "Point these clients to this cluster. `webetcd take-over --fence` lets the old one refuse their writes.");
+                    string.Create(CultureInfo.InvariantCulture, $"This cluster has taken over from {status.Source}, "
+                        + $"which still creates {status.SourceWritesPerSecond:0.#} new revisions per second. "
+                        + $"What clients write there is missing from this cluster."),
+                    "Point those clients to this cluster. To make the old cluster reject their writes, run `webetcd take-over --fence`.");
             }
 
             yield break;
@@ -41,8 +43,10 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 FindingLevel.Error,
                 FindingCodes.CopyDiffers,
                 "This cluster differs from the one that it follows",
-                string.Create(CultureInfo.InvariantCulture, $"At revision {comparison.Revision}, {status.Source} has the hash {comparison.SourceHash} and this cluster {comparison.OwnHash}."),
-                "Do not take over. Save a backup of this cluster, and start its members again with empty data directories. Please report it.");
+                string.Create(CultureInfo.InvariantCulture, $"At revision {comparison.Revision}, the hash of {status.Source} is "
+                    + $"{comparison.SourceHash}, but the hash of this cluster is {comparison.OwnHash}."),
+                "Do not take over. Save a backup of this standby cluster, and restart its members with empty data directories. "
+                    + "Please report this as a bug.");
         }
 
         if (status.HasOtherHistory)
@@ -52,8 +56,9 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 FindingCodes.SourceOtherHistory,
                 "The source has another history",
                 $"{status.Problem} It may hold the only record of the last writes.",
-                "Save them first: `etcdctl snapshot save` at this cluster. To keep them, stop the source and run `webetcd take-over --without-source`. "
-                    + "To copy the source as it is now, start this cluster with empty data directories.");
+                "First save a backup: run `etcdctl snapshot save` against this cluster. "
+                    + "To keep its history, stop the source and run `webetcd take-over --without-source`. "
+                    + "To replicate the source as it is now instead, start this cluster with empty data directories.");
         }
         else if (status.Problem is { } problem)
         {
@@ -65,10 +70,11 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 problem switch
                 {
                     RevisionCopier.MemoryProblem =>
-                        $"Restart the members of this cluster with a larger memory limit, or first try to compact {status.Source}.",
+                        $"Restart the members of this cluster with a larger memory limit, or first try compacting {status.Source}.",
                     LargeValuePause.Problem =>
-                        $"Restart the members of this cluster with a larger memory limit. Or delete the value at {status.Source}, and compact there.",
-                    _ => $"Check that {status.Source} runs and can be reached from here. The connection is retried automatically.",
+                        "Restart the members of this cluster with a larger memory limit. "
+                            + $"Or delete the value at {status.Source}, and compact that cluster.",
+                    _ => $"Check that {status.Source} is running and reachable from this cluster. The connection is retried automatically.",
                 });
         }
         else if (status.Lag > MaxLag && status.Phase != FollowPhase.Copying)
@@ -77,7 +83,7 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                 FindingLevel.Warning,
                 FindingCodes.CopyBehind,
                 "This cluster is behind the one that it follows",
-                string.Create(CultureInfo.InvariantCulture, $"{status.Lag} revisions of {status.Source} are not copied yet."),
+                string.Create(CultureInfo.InvariantCulture, $"{status.Lag} revisions of {status.Source} have not been replicated yet."),
                 "Wait until it has caught up. If the number grows, the disks of this cluster or the network to the source are too slow.");
         }
     }
@@ -94,14 +100,16 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         }
 
         string missing = lacksCertificate ? "a client certificate" : "TLS";
-        string power = status.IsReadOnly || status.Phase == FollowPhase.Independent ? "" : ", and a takeover there stops the source's writes";
+        string power = status.IsReadOnly || status.Phase == FollowPhase.Independent ? "" : ", and a takeover through it can block the "
+            + "source's writes";
         return new Finding(
             FindingLevel.Warning,
             FindingCodes.CopyPortOpen,
             "This copy demands less of clients than its source",
-            $"{status.Source} is reached with {missing}, but the client port of {options.Member.Name} works without. It serves the same keys{power}.",
+            $"Connections to {status.Source} use {missing}, but the client port of {options.Member.Name} accepts clients without that. "
+                + $"It serves the same keys{power}.",
             "Use only https in --listen-client-urls, with --cert-file, --key-file, --trusted-ca-file and --client-cert-auth. "
-                + "For a copy that is only looked at, also set --follow-read-only.");
+                + "If the standby is only a read-only replica, also set --follow-read-only.");
     }
 }
 

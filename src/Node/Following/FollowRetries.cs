@@ -61,6 +61,6 @@ internal sealed partial class FollowRetries(IFollowSource source, CopyCluster cl
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Following {Source} has failed and is retried: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Replication from {Source} failed; retrying: {Reason}")]
     private partial void LogFailed(string source, string reason);
 }

@@ -23,7 +23,8 @@ internal sealed class FollowService(
     FollowOptions flags) : BackgroundService, IFollowService
 {
     private const string CheckStep = "Check this cluster";
-    private const string OtherWaysBack = "Restore a backup there, or let another WebEtcd cluster follow this one";
+    private const string OtherWaysBack =
+        "Restore a backup of this cluster to the source, or start another WebEtcd cluster as a standby of this one";
     private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
@@ -136,7 +137,8 @@ internal sealed class FollowService(
 
         if (cluster.CurrentPhase != Phase.Independent && last is not { State: TakeOverStepState.Failed })
         {
-            yield return new TakeOverStep("Accept writes", TakeOverStepState.Failed, "The takeover was called off. The log of the leader says why.");
+            yield return new TakeOverStep("Accept writes", TakeOverStepState.Failed,
+                "The takeover was aborted. The leader's log gives the reason.");
         }
     }
 
@@ -162,7 +164,8 @@ internal sealed class FollowService(
 
         if (await ReportSourceErrorsAsync(() => leases.RenewAllAsync(call.Cancellation)) is { } lease)
         {
-            throw Refused($"going back would end the lease {lease:x}, which {source.Name} lacks or has let run out. {OtherWaysBack}");
+            throw Refused(
+                $"rolling back would end the lease {lease:x}, which {source.Name} does not have or has let expire. {OtherWaysBack}");
         }
 
         await cluster.ChangePhaseAnywhereAsync(
@@ -236,7 +239,8 @@ internal sealed class FollowService(
                 SourceState state = await source.ReadStateAsync(cancellation);
                 if (state.ClusterId != former.SourceClusterId)
                 {
-                    return new TakeOverStep(Step, TakeOverStepState.Failed, $"Another cluster than the one that was copied answers at {source.Name}.");
+                    return new TakeOverStep(Step, TakeOverStepState.Failed,
+                        $"The cluster that answers at {source.Name} is not the one that was replicated.");
                 }
 
                 if (state.IsFenced)
@@ -259,7 +263,7 @@ internal sealed class FollowService(
         {
             throw Refused(PhaseOf(cluster.CurrentPhase) switch
             {
-                FollowPhase.Copying => "the first copy is not complete",
+                FollowPhase.Copying => "the initial replication is not complete",
                 FollowPhase.TakingOver => "a takeover is already running",
                 _ => "this cluster has already taken over",
             });
@@ -306,7 +310,8 @@ internal sealed class FollowService(
         {
             if (cluster.CurrentPhase != Phase.Following)
             {
-                return [new TakeOverStep("Follow the source", TakeOverStepState.Failed, "This cluster does not follow it at the moment.")];
+                return [new TakeOverStep("Follow the source", TakeOverStepState.Failed,
+                    "This cluster is not replicating the source at the moment.")];
             }
 
             IReadOnlyList<string> problems = await readiness.FindProblemsAsync(cancellation);
@@ -318,7 +323,8 @@ internal sealed class FollowService(
 
             if (cluster.Machine.Follow.NextPosition(cluster.Revision).Main > cluster.Revision + 1)
             {
-                return [.. steps, new TakeOverStep("Follow the source", TakeOverStepState.Failed, "This cluster is still repairing its copy.")];
+                return [.. steps, new TakeOverStep("Follow the source", TakeOverStepState.Failed,
+                    "This cluster is still repairing its replicated data.")];
             }
 
             SourceState state;
@@ -328,13 +334,15 @@ internal sealed class FollowService(
             }
             catch (FollowSourceException error) when (options.AcceptsLostSource)
             {
-                steps.Add(new TakeOverStep("Do without the source", TakeOverStepState.Planned, $"its last writes can be missing: {error.Message}"));
+                steps.Add(new TakeOverStep("Do without the source", TakeOverStepState.Planned,
+                    $"its last writes may be missing: {error.Message}"));
                 return [.. steps, new TakeOverStep("Accept writes", TakeOverStepState.Planned, "")];
             }
 
             if (cluster.Follow is { MustUnfence: true })
             {
-                return [new TakeOverStep("Follow the source", TakeOverStepState.Failed, "An earlier takeover is still being called off. Try again in half a minute.")];
+                return [new TakeOverStep("Follow the source", TakeOverStepState.Failed,
+                    "An earlier takeover is still being aborted. Try again in half a minute.")];
             }
 
             // Fails unless the user of this cluster has the role root, which the fence needs too.
@@ -343,8 +351,9 @@ internal sealed class FollowService(
             steps.Add(options.FencesSource
                 ? new TakeOverStep("Fence the source", TakeOverStepState.Planned, $"{source.Name} runs {state.Version} and will refuse writes")
                 : progress.Current.SourceWritesPerSecond > 0 && !state.IsFenced
-                    ? new TakeOverStep("Stop the clients of the source", TakeOverStepState.Failed, "They still write. Stop them, or let the source refuse their writes, with --fence")
-                    : new TakeOverStep("Stop the clients of the source", TakeOverStepState.Planned, "or let the source refuse their writes, with --fence"));
+                    ? new TakeOverStep("Stop the clients of the source", TakeOverStepState.Failed,
+                        "Clients still write to the source. Stop them, or block their writes with --fence")
+                    : new TakeOverStep("Stop the clients of the source", TakeOverStepState.Planned, "or block their writes with --fence"));
             steps.Add(new TakeOverStep("Copy the last revisions", TakeOverStepState.Planned, missing == 0 ? "none is missing at the moment" : $"{missing} are missing at the moment"));
             HistoryComparison comparison = await CompareAsync(call);
             steps.Add(new TakeOverStep(

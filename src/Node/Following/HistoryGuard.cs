@@ -45,7 +45,8 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     }
 
     public static string DescribeStop(string source, string evidence) =>
-        $"{source} has another history than this cluster, so it was restored or replaced: {evidence}. This cluster has stopped copying and keeps its data.";
+        $"{source} has a different history from this cluster, so it was restored or replaced: {evidence}. "
+            + "This cluster has stopped replicating and keeps its data.";
 
     /// <summary>Returns why the source seems to be another cluster than the one that was copied; null if nothing says so.</summary>
     /// <param name="revision">The revision of the copy, read before the state.</param>
@@ -58,13 +59,13 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
 
         if (state.ClusterId != follow.SourceClusterId)
         {
-            return "it has another cluster ID";
+            return "it has a different cluster ID";
         }
 
         // A restore begins a new Raft log. In one log the index never falls, and each revision needs an entry, unless the source is a copy itself.
         long newEntries = (long)state.CommitIndex - (long)follow.SourceIndex;
         bool hasNewLog = newEntries < 0 || state.Revision - follow.SourceIndexRevision > newEntries;
-        return follow.SourceIndex > 0 && !state.IsCopy && hasNewLog ? "its Raft log has begun anew" : null;
+        return follow.SourceIndex > 0 && !state.IsCopy && hasNewLog ? "its Raft log has started over" : null;
     }
 
     /// <summary>Call it before each watch or backup. Accepts a restored source only if it has the whole history of the copy.</summary>
@@ -274,9 +275,11 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         return own.Count == records.Length && records.Zip(own).All(static pair => BackupAncestry.IsSameChange(pair.First, pair.Second.Kv));
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Source} has another history: {Evidence}. This cluster stops copying and keeps revision {Revision}")]
+    [LoggerMessage(Level = LogLevel.Error, Message =
+        "{Source} has a different history: {Evidence}. This cluster stops replicating and keeps revision {Revision}")]
     private partial void LogStopped(string source, string evidence, long revision);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Source} has changed but has the whole history up to revision {Revision}; copying goes on")]
+    [LoggerMessage(Level = LogLevel.Information, Message =
+        "{Source} has changed but has the whole history up to revision {Revision}; replication continues")]
     private partial void LogSourceAccepted(string source, long revision);
 }

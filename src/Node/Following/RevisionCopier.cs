@@ -78,15 +78,17 @@ internal sealed partial class RevisionCopier(
         if (state.ClusterId == cluster.ClusterId)
         {
             throw new FollowSourceException(
-                $"{source.Name} has the ID of this cluster. If it is this cluster itself, set --follow to the client URLs of another one. "
-                + "Otherwise start this cluster with another --initial-cluster-token and empty data directories.");
+                $"{source.Name} has the same cluster ID as this cluster. "
+                    + "If it is this cluster itself, set --follow to the client URLs of the source. "
+                    + "Otherwise start this cluster with a different --initial-cluster-token and empty data directories.");
         }
 
         long revision = cluster.Revision;
         bool isEmpty = revision == CopyCluster.RevisionOfNewStore;
         if (!isEmpty && (revision > state.Revision || await check.TryCompareAsync(revision, cancellation) is not { AreEqual: true }))
         {
-            throw new FollowSourceException($"This cluster has keys that {source.Name} does not have. Start it with empty data directories to copy {source.Name}.");
+            throw new FollowSourceException($"This cluster has keys that {source.Name} does not have. "
+                + $"Start it with empty data directories to replicate {source.Name}.");
         }
 
         var tables = new FollowTables
@@ -310,7 +312,7 @@ internal sealed partial class RevisionCopier(
     /// <summary>Cancels on this thread.</summary>
     private static void End(CancellationTokenSource watch) => watch.Cancel();
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "This cluster copies {Source}, which is at revision {Revision}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "This cluster replicates {Source}, which is at revision {Revision}")]
     private partial void LogCopyStarted(string source, long revision);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Copied a backup up to revision {Revision} of {Source}; later changes follow as they happen")]

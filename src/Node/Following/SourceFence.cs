@@ -91,7 +91,7 @@ internal sealed partial class SourceFence(IFollowSource source, CopyCluster clus
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "{Source} accepted writes although this cluster has taken over, and was fenced again. "
-            + "To go back to it, run webetcd take-over --unfence, or stop this cluster first")]
+            + "To roll back, run webetcd take-over --unfence, or stop this cluster first")]
     private partial void LogFencedAgain(string source);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Source} accepts writes again, because this cluster has not taken over")]

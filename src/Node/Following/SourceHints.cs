@@ -10,20 +10,20 @@ internal static class SourceHints
     private static readonly Sentences OfFollow = new(
         UseTls: "If it uses TLS, write https:// in --follow.",
         UseNoTls: "If it uses no TLS, write http:// in --follow.",
-        NameAuthority: "Name its authority with --follow-trusted-ca-file.",
+        NameAuthority: "Pass its CA certificate with --follow-trusted-ca-file.",
         GiveCertificate: "It may require a client certificate: set --follow-cert-file and --follow-key-file.",
-        NameUser: "Authentication is on there: name a user with --follow-user.",
-        NeedsRoot: "The user of --follow-user needs the role root there.",
+        NameUser: "The source has authentication enabled: pass a user with --follow-user.",
+        NeedsRoot: "The user in --follow-user needs the root role at the source.",
         WrongPassword: "Give this cluster the current password of --follow-user, in --follow-password-file or with a restart. "
-            + "Until then, changed users and passwords do not arrive.");
+            + "Until then, changes to users and passwords are not replicated.");
 
     private static readonly Sentences OfConsole = new(
         UseTls: "If it uses TLS, write https:// before the endpoint.",
         UseNoTls: "If it uses no TLS, write http:// before the endpoint.",
-        NameAuthority: "Name its authority with --cacert.",
+        NameAuthority: "Pass its CA certificate with --cacert.",
         GiveCertificate: "It may require a client certificate: set --cert and --key.",
-        NameUser: "Authentication is on there: name a user with the role root in --user.",
-        NeedsRoot: "The console needs a user with the role root: set --user.",
+        NameUser: "The cluster has authentication enabled: pass a user with the root role in --user.",
+        NeedsRoot: "The console needs a user with the root role: set --user.",
         WrongPassword: "Check --user and its password.");
 
     /// <summary>Returns a sentence that follows the reason of an error, or an empty text.</summary>

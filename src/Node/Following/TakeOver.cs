@@ -232,7 +232,8 @@ internal sealed partial class TakeOver(
     private async Task<SourceState> ReadSourceAsync(FollowTables follow, CancellationToken cancellation)
     {
         SourceState state = await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
-        return state.ClusterId == follow.SourceClusterId ? state : throw new FollowSourceException($"Another cluster than the one that was copied answers at {source.Name}.");
+        return state.ClusterId == follow.SourceClusterId ? state : throw new FollowSourceException(
+            $"The cluster that answers at {source.Name} is not the one that was replicated.");
     }
 
     private async Task<string> CompareAsync(CancellationToken cancellation)
@@ -252,7 +253,7 @@ internal sealed partial class TakeOver(
         }
         catch (FollowSourceException error)
         {
-            Report(new TakeOverStep("Do without the source", TakeOverStepState.Done, $"its last writes can be missing: {error.Message}"));
+            Report(new TakeOverStep("Do without the source", TakeOverStepState.Done, $"its last writes may be missing: {error.Message}"));
             return true;
         }
     }
@@ -316,6 +317,7 @@ internal sealed partial class TakeOver(
     [LoggerMessage(Level = LogLevel.Warning, Message = "This cluster has taken over from {Source} and accepts writes after revision {Revision}")]
     private partial void LogTookOver(string source, long revision);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The takeover from {Source} was called off, and this cluster follows it again: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message =
+        "The takeover from {Source} was aborted, and this cluster is its standby again: {Reason}")]
     private partial void LogCalledOff(string source, string reason);
 }

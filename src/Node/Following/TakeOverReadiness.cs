@@ -8,7 +8,7 @@ namespace WebEtcd.Node.Following;
 /// <param name="measure">Returns the limits and the free space of this member.</param>
 internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluster, IPeerTransport peers, Func<MemberCapacity> measure)
 {
-    public const string ReadOnlyRefusal = "This copy was started with --follow-read-only, so it never fences the source or takes over";
+    public const string ReadOnlyRefusal = "This standby was started with --follow-read-only, so it never fences the source or takes over";
 
     private const long MinFreeDiskBytes = 64 << 20;
 
@@ -38,7 +38,7 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
         if (bytes <= MaxProbedRequestBytes && await source.AllowsLargerRequestsAsync((int)bytes, cancellation))
         {
             problems.Add(FormattableString.Invariant(
-                $"The source accepts larger requests than the {bytes} bytes of {fewestBytes.Name}: set --max-request-bytes as it is there"));
+                $"The source accepts larger requests than the {bytes} bytes of {fewestBytes.Name}: raise --max-request-bytes to match"));
         }
 
         MemberCapacity fewestOps = members.MinBy(static member => member.MaxTxnOps)!;
@@ -46,7 +46,7 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
         if (ops <= MaxProbedTxnOps && await source.AllowsLongerTxnsAsync(ops, cancellation))
         {
             problems.Add(FormattableString.Invariant(
-                $"The source accepts longer transactions than the {ops} operations of {fewestOps.Name}: set --max-txn-ops as it is there"));
+                $"The source accepts longer transactions than the {ops} operations of {fewestOps.Name}: raise --max-txn-ops to match"));
         }
 
         problems.AddRange(await FindMissingLimitsAsync(cancellation));
@@ -80,7 +80,8 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
         {
             IEnumerable<ByteString> own = cluster.Machine.Limits.Folders.All.Select(static folder => folder.Limit.Folder);
             return (await source.ListLimitedFoldersAsync(cancellation)).Except(own).Select(static folder =>
-                $"The source limits the folder {folder.ToStringUtf8()} and this cluster does not: set its limit here, on the page Busiest");
+                $"The source limits the folder {folder.ToStringUtf8()} and this cluster does not: "
+                    + "set the limit on this cluster's Busiest page");
         }
         catch (FollowSourceException)
         {
@@ -92,7 +93,8 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
     private IEnumerable<string> FindAlarms() => cluster.Machine.Alarms.Get(AlarmType.None)
         .Select(static alarm => alarm.Alarm.ToString().ToUpperInvariant())
         .Distinct()
-        .Select(static name => $"This cluster has the alarm {name} and would refuse writes: remove its cause, then run etcdctl alarm disarm here");
+        .Select(static name => $"This cluster has an active {name} alarm and would refuse writes: fix its cause, "
+            + "then run etcdctl alarm disarm against this cluster");
 
     /// <summary>The answer is empty for a member that is down.</summary>
     private async Task<Answer> AskAsync(ulong member, CancellationToken cancellation)
@@ -103,7 +105,8 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
         if (answer.IsEarlierRelease)
         {
             // As the leader, it would leave the takeover undone or unchecked, and end leases that are renewed at the source.
-            return new Answer(Problem: $"The member {name} runs without --follow, or an earlier release: start it like this member");
+            return new Answer(Problem: $"The member {name} runs without --follow, or runs an earlier release: "
+                + "start it with the same release and --follow flags as this member");
         }
 
         return answer.IsUnreadable

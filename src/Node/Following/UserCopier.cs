@@ -133,6 +133,7 @@ internal sealed partial class UserCopier(IFollowSource source, ISourceBackups ba
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Source} has enabled authentication and refuses this cluster, which now demands a user too. Set --follow-user to a user with the role root")]
+        Message = "{Source} has enabled authentication and refuses this cluster, which now requires a user too. "
+            + "Set --follow-user to a user with the root role")]
     private partial void LogClosed(string source);
 }

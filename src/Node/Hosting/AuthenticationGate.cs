@@ -15,7 +15,7 @@ internal sealed partial class AuthenticationGate(
     NodeOptions options, AuthStore auth, ReadIndexCoordinator reads, FailStop failStop, TimeProvider time, ILogger<AuthenticationGate> logger)
     : IHostedService, IFindingSource
 {
-    private const string Remedy = "Give all members --root-password-file, or demand certificates of clients with --client-cert-auth.";
+    private const string Remedy = "Give all members --root-password-file, or require client certificates with --client-cert-auth.";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
@@ -46,7 +46,7 @@ internal sealed partial class AuthenticationGate(
             if (time.GetElapsedTime(warnedAt) >= WarningInterval)
             {
                 warnedAt = time.GetTimestamp();
-                StaysClosed(failure is null ? "the followed cluster has not turned it on yet" : $"no quorum can confirm it ({failure})");
+                StaysClosed(failure is null ? "the source cluster has not enabled it yet" : $"no quorum can confirm it ({failure})");
             }
 
             await Task.Delay(RetryInterval, time, cancellationToken);

@@ -24,9 +24,12 @@ internal sealed unsafe class FatalExit
 
     private static readonly ManualResetEvent Ending = new(initialState: false);
 
-    private readonly byte[] _hangLine = Encoding.UTF8.GetBytes("webetcd: the node has failed and does not stop in order, so it ends now.\n");
-    private readonly byte[] _stopLine = Encoding.UTF8.GetBytes($"webetcd: the stop has not ended within {MaxStopTicks} s, so the node ends now.\n");
-    private readonly byte[] _quitLine = Encoding.UTF8.GetBytes($"webetcd: the stop has not ended within {MaxQuitTicks} s of SIGQUIT, so the node ends now.\n");
+    private readonly byte[] _hangLine = Encoding.UTF8.GetBytes(
+        "webetcd: the node has failed and cannot shut down cleanly, so it exits now.\n");
+    private readonly byte[] _stopLine = Encoding.UTF8.GetBytes(
+        $"webetcd: the shutdown has not finished within {MaxStopTicks} s, so the node exits now.\n");
+    private readonly byte[] _quitLine = Encoding.UTF8.GetBytes(
+        $"webetcd: the shutdown has not finished within {MaxQuitTicks} s of SIGQUIT, so the node exits now.\n");
     private readonly byte[] _threadLine = Encoding.UTF8.GetBytes(
         "webetcd: cannot start a thread. Raise the limit on threads (pids.max of the container, TasksMax= of the unit, or ulimit -u), "
         + "or on address space (ulimit -v), and start the node again.\n");

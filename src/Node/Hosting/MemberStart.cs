@@ -184,8 +184,9 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         if (settings.RunsWithJoin || options.Cluster.JoinExisting)
         {
             throw new IOException(
-                $"--force-new-cluster needs the data of a member, and {options.Storage.DataDir} has none. Check --data-dir: "
-                + "it must name the member's own directory on this machine. Take the flag out only if this member is to start empty.");
+                $"--force-new-cluster needs the data of a member, and {options.Storage.DataDir} has none. "
+                    + "Check --data-dir: it must name the member's own directory on this machine. "
+                    + "Remove the flag only if this member should start without data.");
         }
 
         FirstStartRules.Require(options, environment.CreateUrlMatcher());
@@ -377,8 +378,8 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
 
     [LoggerMessage(
         Level = LogLevel.Information,
-        Message = "This node ran alone and was never written to, so it starts anew as a member of the configured cluster. "
-            + "Its old files are in {Path}")]
+        Message = "This node ran as a single-member cluster and was never written to, so it starts over as a member of the configured "
+            + "cluster. Its old files are in {Path}")]
     private partial void GivesWay(string path);
 
     [LoggerMessage(Message = "{Cause} What to do: {NextStep}")]

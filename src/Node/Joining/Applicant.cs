@@ -164,7 +164,8 @@ internal sealed class Applicant : IApplicant
 
         if (Note.Promise is { } founded && members.FirstOrDefault(member => member.ClusterId == founded.ClusterId) is { } founder)
         {
-            return TakeSeat(founded, own.MemberId, isFounder: true, $"{own.Name} founds the cluster with {founder.Name}: all members were empty");
+            return TakeSeat(founded, own.MemberId, isFounder: true,
+                $"{own.Name} bootstraps the cluster with {founder.Name}: all members were empty");
         }
 
         JoinReason? obstacle = FoundingRules.FindObstacle(_settings, own, survey);
@@ -250,7 +251,7 @@ internal sealed class Applicant : IApplicant
         }
 
         return FoundingRules.HaveAllPromised(_offer, survey)
-            ? TakeSeat(_offer, own.MemberId, isFounder: true, $"{own.Name} founds the cluster: all members were empty")
+            ? TakeSeat(_offer, own.MemberId, isFounder: true, $"{own.Name} bootstraps the cluster: all members were empty")
             : new JoinOutcome.Wait(JoinReasons.Founding);
     }
 

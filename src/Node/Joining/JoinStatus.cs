@@ -56,9 +56,9 @@ internal sealed class JoinStatus(MembershipKeeper keeper, MembershipStore member
                 FindingCodes.MemberRepaired,
                 $"{repair.Name} was replaced because of damage",
                 $"Its data was damaged: {repair.Damage}. {DamageChecks.DiskWarning}",
-                $"Check the disk of {repair.Name}. It sets its old data aside in the folder member.removed-{repair.MemberId:x}. "
-                + "Keep that folder until the member is a voter again, and 'webetcd doctor' says that all members had the same hash. "
-                + "This finding ends a day after the replacement.")
+                $"Check the disk of {repair.Name}. The member sets its old data aside in the member.removed-{repair.MemberId:x} folder. "
+                    + "Keep that folder until the member is a voter again, and 'webetcd doctor' reports that all members had the same "
+                    + "hash. This finding clears a day after the replacement.")
             {
                 Subject = repair.Name,
             };

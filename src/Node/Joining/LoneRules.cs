@@ -54,23 +54,26 @@ internal static class LoneRules
     /// <summary>Null if there is nothing to report.</summary>
     public static JoinReason? Explain(LoneVerdict verdict, JoinSettings settings, int configuredSize)
     {
-        string alone = $"This member is a cluster of its own, although its settings name {configuredSize} members.";
-        string toDrop = $"To drop its data, {RecoverySteps.MoveData(settings.DataDirectory)}, and restart.";
+        string alone = $"This member runs as a single-member cluster, although its settings name {configuredSize} members.";
+        string toDrop = $"To discard its data, {RecoverySteps.MoveData(settings.DataDirectory)}, and restart.";
         const string ToAdd = "give all members --join instead of --initial-cluster, and start the others with empty data directories";
         return verdict switch
         {
             LoneVerdict.Refuse => Of(
-                $"{alone} It was never written to, but its data is behind a link or on several volumes, and cannot be set aside.",
+                $"{alone} It was never written to, but its data is behind a symbolic link or on several volumes, "
+                    + "so it cannot be set aside automatically.",
                 $"To join the others, {RecoverySteps.MoveData(settings.DataDirectory)}, and restart."),
             LoneVerdict.StayAlone when settings.RunsWithJoin => Of(
-                $"{alone} It was written to before, so it keeps its data. Empty members join it; a member with other data never does.",
+                $"{alone} It has accepted writes, so it keeps its data. "
+                    + "Members without data can join it, but a member with other data cannot.",
                 $"To keep its data, start the other members with empty data directories. {toDrop}"),
             LoneVerdict.StayAlone => Of(
-                $"{alone} It was written to before, so it keeps its data. The other members have other keys, and do not get its writes.",
+                $"{alone} It has accepted writes, so it keeps its data. "
+                    + "The other members have different keys, and do not receive its writes.",
                 $"To keep its data, {ToAdd}. {toDrop}"),
             LoneVerdict.StayRestored => Of(
                 $"{alone} It was restored as the only member.",
-                $"To add the others, {ToAdd}. If it is to stay alone, take them out of --initial-cluster."),
+                $"To add the others, {ToAdd}. If it should remain the only member, remove them from --initial-cluster."),
             _ => null,
         };
     }

@@ -84,7 +84,7 @@ internal static class MembershipRules
         if (obstacle is null && joining is not null && cluster.Of(joining).Silence >= JoinTimes.LongSilence)
         {
             string statement = $"The learner {joining.NameOrId()} is removed";
-            string cause = $"it went silent while it joined, and {applicant.Name} waits for its turn";
+            string cause = $"it stopped responding while it was joining, and {applicant.Name} is waiting to join";
             return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Remove, joining, statement, cause));
         }
 
@@ -100,10 +100,11 @@ internal static class MembershipRules
             return JoinDecision.Do(JoinStep.Of(MembershipChangeKind.Add, learner, $"{learner.Name} is added as a learner", room));
         }
 
-        const string Lost = "it came back with an empty data directory, so its former self is removed";
+        const string Lost = "it came back with an empty data directory, so its old membership is removed";
         return JoinDecision.Do(
             JoinStep.Of(MembershipChangeKind.Remove, old, $"{learner.Name} is replaced", Lost),
-            JoinStep.Of(MembershipChangeKind.Add, learner, $"{learner.Name} is added as a learner, in place of the member that lost its data"));
+            JoinStep.Of(MembershipChangeKind.Add, learner,
+                $"{learner.Name} is added as a learner, replacing the member that lost its data"));
     }
 
     public static JoinDecision Promote(ClusterReport cluster)

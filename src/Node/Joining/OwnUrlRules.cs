@@ -51,7 +51,7 @@ internal static class OwnUrlRules
         OwnUrlVerdict.Wait => new JoinReason
         {
             Cause = $"--initial-cluster gives '{name}' the peer URL {urls}, but no connection to it has reached this process. "
-                + $"Dialing it gave: {seen.TrimEnd('.')}.",
+                + $"The result of connecting to it was: {seen.TrimEnd('.')}.",
             NextStep = "If that is another machine's URL, correct --name. Otherwise start another member, and check DNS and the route. "
                 + "To skip this check, give the URL in --initial-advertise-peer-urls.",
         },

@@ -12,7 +12,7 @@ internal static class RepairReasons
 
     public static JoinReason NoLeader => JoinReasons.Of(
         "No leader answers. A member is replaced only while the others have a quorum, so the data is kept as it is.",
-        $"Start the other members with --join. If most of them are damaged or lost, {RecoverySteps.Doctor} prints the steps.");
+        $"Start the other members with --join. If most of them are damaged or lost, run {RecoverySteps.Doctor} to get a recovery plan.");
 
     /// <summary>The text of a <see cref="DamageReport"/>, which every round of calls carries.</summary>
     public static string Shorten(string damage) => (damage.Length > MaxDamageLength ? damage[..MaxDamageLength] : damage).TrimEnd('.');
@@ -26,11 +26,13 @@ internal static class RepairReasons
         "The leader runs a release that does not replace damaged members.", $"Upgrade the other members. {ByHand(own.MemberId)}");
 
     public static JoinReason ForcedOut(string directory) => JoinReasons.Of(
-        "Another member has removed this one with --force-new-cluster, so this data may have writes that the cluster lacks.",
+        "Another member was started with --force-new-cluster and has removed this one, "
+            + "so this data may have writes that the cluster lacks.",
         $"Compare both with {RecoverySteps.Doctor}. To join that cluster, {RecoverySteps.MoveData(directory)}, and restart.");
 
     public static JoinReason OtherMember(string name, string directory) => JoinReasons.Of(
-        $"The data is that of the member {name}, but the cluster knows that member with another --name or another data directory.",
+        $"This data belongs to the member {name}, but the cluster knows that member under a different --name or with "
+            + "a different data directory.",
         $"Start {name} with its own name and data. To join with an empty directory, {RecoverySteps.MoveData(directory)}, and restart.");
 
     public static JoinReason Of(RepairState state, RepairFacts facts, DamagedMember damaged)
@@ -41,37 +43,42 @@ internal static class RepairReasons
         {
             RepairState.Leads when RepairRules.FindSuccessor(facts.Cluster) is not null => JoinReasons.Progress("It hands leadership over first."),
             RepairState.Leads or RepairState.NoSoundQuorum => JoinReasons.Of(
-                "The other voters that answer and have no damage are no quorum, so this member's data is kept.",
-                "Start the members that are down. If there are none, take a backup from a sound member, and replace the damaged ones one by one "
-                + $"with 'etcdctl member remove', which needs a quorum. The ID of {name} is {damaged.Member.Id:x}."),
-            RepairState.ForeignLearner => JoinReasons.Of("It is a learner that --join has not added, so it is left alone.", byHand),
+                "The other voters that respond and have intact data do not form a quorum, so this member's data is kept.",
+                "Start the members that are down. If there are none, take a backup from an intact member, "
+                    + "and replace the damaged ones one at a time with 'etcdctl member remove', which needs a quorum. "
+                    + $"The ID of {name} is {damaged.Member.Id:x}."),
+            RepairState.ForeignLearner => JoinReasons.Of(
+                "It is a learner that was not added by --join, so it is not replaced automatically.", byHand),
             RepairState.TooManyRepairs => JoinReasons.Of(
                 $"Damaged members were replaced twice within a day ({string.Join(", ", facts.Recent.Select(repair => repair.Name))}). "
-                + "That may be a fault of WebEtcd, or of storage that they share, so a person must decide.",
+                    + "The cause may be a bug in WebEtcd or storage that they share, so automatic replacement has stopped.",
                 $"Take a backup, and check the disks. {byHand}"),
             RepairState.CannotSetAside => JoinReasons.Of(
-                "Its data cannot be set aside, because it has a link, a mounted volume or a --wal-dir.",
-                $"Stop {name}, {RecoverySteps.MoveData()}, and start it. Of a mounted folder, move the files. It is then replaced."),
+                "Its data cannot be set aside, because it includes a symbolic link, a mounted volume or a --wal-dir.",
+                $"Stop {name}, {RecoverySteps.MoveData()}, and start it. If a folder is a mount point, move the files in it instead. "
+                    + "The member is then replaced automatically."),
             RepairState.LacksSpace => JoinReasons.Of(
-                "Its volume has no room for a new store beside the damaged one.",
+                "Its volume does not have enough free space for a new store next to the damaged one.",
                 $"Enlarge the volume of {name}, or free space on it. "
                 + $"Or stop {name}, {RecoverySteps.MoveData()} to another volume, and start it."),
             RepairState.NoPlace => JoinReasons.Of(
-                "The cluster has more members than its --cluster-size, so it could not come back.",
+                "The cluster has more members than its --cluster-size, so this member could not rejoin after its removal.",
                 $"Restart the members with the right --cluster-size, or run 'etcdctl member remove {damaged.Member.Id:x}'."),
             RepairState.OtherReleases => JoinReasons.Of(
                 "Too few of the other members run with --join and a release that replaces damaged members.", $"Upgrade the other members. {byHand}"),
             RepairState.AwaitsTurn => JoinReasons.Of(
                 $"Members are replaced one at a time, and {RepairRules.FindJoining(facts, damaged)} is not a voter yet.",
                 "Wait while that member catches up. If it is down, start it."),
-            RepairState.AwaitsSilence => JoinReasons.Progress($"It is replaced after a silence of {JoinTimes.Silence.TotalSeconds:0} seconds."),
-            RepairState.VerifiesLeader => JoinReasons.Progress("The leader first verifies its own data, from which it is filled."),
+            RepairState.AwaitsSilence => JoinReasons.Progress(
+                $"It is replaced once it has not responded as a member for {JoinTimes.Silence.TotalSeconds:0} seconds."),
+            RepairState.VerifiesLeader => JoinReasons.Progress(
+                "The leader first verifies its own data, because the new member will receive a copy of it."),
             _ => JoinReasons.Progress("The leader is about to replace it."),
         };
     }
 
     public static JoinReason LeaderUnreadable(string failure) => JoinReasons.Of(
-        $"The leader cannot verify its own data, from which it would be filled: {Shorten(failure)}.",
+        $"The leader cannot verify its own data, which the new member would receive: {Shorten(failure)}.",
         "Check the leader's disk, or make another member the leader with 'etcdctl move-leader'.");
 
     private static string ByHand(ulong memberId) =>

@@ -7,7 +7,7 @@ namespace WebEtcd.Node.Joining;
 /// <summary>The cause of each <see cref="RestartVerdict"/>, and what to do.</summary>
 internal static class RestartReasons
 {
-    private const string DropFlag = "Take the flag out of its command, unit or configuration.";
+    private const string DropFlag = "Remove the flag from its command line, unit or configuration file.";
 
     private const string ToForce = "stop all members, start this one once without --force-new-cluster, and then once with it";
 
@@ -15,31 +15,36 @@ internal static class RestartReasons
     {
         string member = own.Row is { } row ? $"{row.NameOrId()} ({string.Join(',', row.PeerUrls)})" : $"{own.Identity.MemberId:x}";
         string toJoin = $"{RecoverySteps.MoveData(settings.DataDirectory)}, and "
-            + (settings.RunsWithJoin ? "restart" : "add it as 'Replace a member' in docs/cluster.md says");
+            + (settings.RunsWithJoin ? "restart" : "add it as described under 'Replace a member' in docs/cluster.md");
         string flagNote =
-            settings.ForcesCluster ? " --force-new-cluster applies again only when this member has started once without it." : "";
+            settings.ForcesCluster ? " --force-new-cluster takes effect again only after this member has started once without it." : "";
         return verdict switch
         {
             RestartVerdict.Force => Of(
-                "This member was started with --force-new-cluster, and has gone on without any other member.",
+                "This member was started with --force-new-cluster, and has continued as a single-member cluster.",
                 DropFlag),
             RestartVerdict.ResumeWithQuorum => Of(
                 "--force-new-cluster was not applied, because enough members answer to form a quorum. They may have writes that this member lacks.",
-                $"{DropFlag} To go on with this member alone all the same, {ToForce}."),
+                $"{DropFlag} To continue with only this member anyway, {ToForce}."),
             RestartVerdict.ResumeWithLeftOverFlag => Of(
-                "--force-new-cluster was not applied, because the last start had it too. The other members may have writes that this one lacks.",
-                $"{DropFlag} If the quorum is lost for good, {RecoverySteps.Doctor} prints the steps."),
+                "--force-new-cluster was not applied, because the previous start also had that flag. "
+                    + "The other members may have writes that this one lacks.",
+                $"{DropFlag} If the quorum is permanently lost, run {RecoverySteps.Doctor} to get a recovery plan."),
             RestartVerdict.WaitAsCopy => Of(
-                $"Another process has run as member {member} on a clone of this data directory. Two processes must never vote as one member.",
+                $"Another process has run as member {member} on a clone of this data directory. "
+                    + "Two processes must never vote as the same member.",
                 $"To make this process a new member, give it its own --name, {toJoin}. "
-                + "If the other process is gone for good, take these steps but keep the name, so that this process replaces that member."),
+                    + "If the other process is permanently gone, take these steps but keep the name, "
+                    + "so that this process replaces that member."),
             RestartVerdict.WaitAsOtherMember => Of(
-                $"This data directory belongs to member {member}, but this process has another --name and another address.",
+                $"This data directory belongs to member {member}, but this process has a different --name and a different address.",
                 $"To move that member here, start it with its name. To make this process a new member, {toJoin}."),
             RestartVerdict.WaitAsForcedOut => Of(
-                "Another member was started with --force-new-cluster, and has removed this one. This data may have writes that it lacks, so it is kept.",
-                $"Stop this process, and run 'webetcd doctor {CommandText.Of("--data-dir", settings.DataDirectory)}' with that member "
-                + $"in --endpoints. It compares both, and prints the steps. If you know that this data is obsolete, {toJoin}.{flagNote}"),
+                "Another member was started with --force-new-cluster, and has removed this one. "
+                    + "This member's data is kept, because it may have writes that the new cluster lacks.",
+                $"Stop this process, and run 'webetcd doctor {CommandText.Of("--data-dir", settings.DataDirectory)}' with that member in "
+                    + "--endpoints. It compares both data sets, and prints a recovery plan. "
+                    + $"If you know that this data is obsolete, {toJoin}.{flagNote}"),
             _ => null,
         };
     }

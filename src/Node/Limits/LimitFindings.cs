@@ -33,13 +33,13 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
                 FindingLevel.Warning,
                 FindingCodes.FolderWritesLimit,
                 "A folder is near or at its limit of writes",
-                $"{Subject(fast)} 80 % of the allowed writes a second or more. {Consequence(fast, "writes are delayed, then refused")}",
-                "Let the clients of the folder write less often, or raise its limit on the Busiest page.")
+                $"{Subject(fast)} 80 % of the allowed writes per second or more. {Consequence(fast, "writes are delayed, then refused")}",
+                "Reduce the write rate of the folder's clients, or raise its limit on the Busiest page.")
             {
                 Folders = [.. fast.Select(static status => status.Limit.Folder)],
                 Names = NamesOf(fast, static status =>
-                    $"{Units.Count((long)Math.Round(status.WritesPerSecond))} of "
-                        + $"{Units.Count(status.Limit.MaxWritesPerSecond)} writes a second"),
+                    $"{Units.Count((long)Math.Round(status.WritesPerSecond))} of {Units.Count(status.Limit.MaxWritesPerSecond)} writes per "
+                        + "second"),
             };
         }
     }
@@ -50,7 +50,8 @@ internal sealed class LimitFindings(FolderGuard guard) : IFindingSource
     private static string Subject(LimitStatus[] limits) => limits.Length == 1 ? "It uses" : $"{Units.Count(limits.Length)} folders use";
 
     private static string Consequence(LimitStatus[] limits, string consequence) =>
-        limits.All(static status => status.Limit.ReportsOnly) ? "The limit only reports." : $"At the limit, {consequence}.";
+        limits.All(static status => status.Limit.ReportsOnly) ? "The limit is only reported, "
+            + "not enforced." : $"At the limit, {consequence}.";
 
     private static string NamesOf(LimitStatus[] limits, Func<LimitStatus, string> useOf) => string.Join(
         ' ', limits.Take(MaxNamedFolders).Select(status => $"The folder {LoadText.Key(status.Limit.Folder.Span)} uses {useOf(status)}."));

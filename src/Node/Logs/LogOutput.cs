@@ -66,9 +66,10 @@ internal sealed class LogOutput : ILogEventSink, IFindingSource, IDisposable
                 FindingLevel.Warning,
                 FindingCodes.LogOutputHangs,
                 $"The log output {_name} hangs",
-                $"It has not accepted a line for {Units.AgeInSentence(wait)}. The member serves on, and drops lines when their queue is full.",
-                "Check the program that reads this output, or the disk of the file. If stdout or stderr hangs, it holds the other one too. "
-                + "The page Logs still has the new lines.");
+                $"It has not accepted a line for {Units.AgeInSentence(wait)}. "
+                    + "The member keeps serving, and drops lines when their queue is full.",
+                "Check the program that reads this output, or the disk of the file. "
+                    + "If stdout or stderr hangs, it blocks the other one too. The Logs page still shows the new lines.");
         }
     }
 

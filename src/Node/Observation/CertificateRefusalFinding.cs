@@ -42,7 +42,8 @@ internal static class CertificateRefusalFinding
             $"The clocks of {name} and this node are far apart",
             $"TLS with {name} fails. By its certificate, its clock is at least {distance} {(ahead > TimeSpan.Zero ? "ahead of" : "behind")} "
             + $"this node's, which shows {now.ToString("u", CultureInfo.InvariantCulture)}.",
-            "Set the wrong clock, and synchronize all members with the same NTP servers. If they still do not connect, compare their secret files.");
+            "Correct the wrong clock, and synchronize all members with the same NTP servers. "
+                + "If they still do not connect, compare their secret files.");
     }
 
     private static Finding Refused(string name, string? problem, bool isIssuedBySecret) => new(
@@ -55,5 +56,6 @@ internal static class CertificateRefusalFinding
         isIssuedBySecret
             ? "Give all members the newest secret file, and compare their clocks. Never copy an older file over a newer one. "
                 + "The members then connect without a restart."
-            : "Check --peer-cert-file and --peer-trusted-ca-file of both members, and their clocks. Changed files count without a restart.");
+            : "Check --peer-cert-file and --peer-trusted-ca-file of both members, and their clocks. "
+                + "Changed files take effect without a restart.");
 }

@@ -30,8 +30,9 @@ internal sealed class ChangeTimeFindings(EtcdStateMachine stateMachine, TimeProv
                 FindingLevel.Advice,
                 FindingCodes.ClockSetBack,
                 "The leader's clock was set back",
-                $"Revision {step.Revision} has the time {Format(step.ToMs)}, but the change before it {Format(step.FromMs)}.",
-                "Check that the clocks are right now. For changes that were made while a clock was wrong, give revisions instead of times.");
+                $"Revision {step.Revision} has the time {Format(step.ToMs)}, but the change before it has the time {Format(step.FromMs)}.",
+                "Check that the clocks are now correct. For changes that were made while a clock was wrong, "
+                    + "use revisions instead of times.");
         }
     }
 

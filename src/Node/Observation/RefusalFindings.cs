@@ -32,9 +32,10 @@ internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine
         FindingLevel.Error,
         FindingCodes.MemberInOtherCluster,
         $"{name} is in another cluster",
-        $"The process at its address belongs to cluster {clusterId:x}. It was founded with other flags, or restored to another state.",
-        $"{RecoverySteps.AskDoctor} "
-        + "Founders need the same --initial-cluster and --initial-cluster-token. Members that are restored need the command that the first restore printed.");
+        $"The process at its address belongs to cluster {clusterId:x}. "
+            + "It was bootstrapped with different flags, or restored to a different state.",
+        $"{RecoverySteps.AskDoctor} Members that bootstrap a cluster need the same --initial-cluster and --initial-cluster-token. "
+            + "Restored members need the command that the first restore printed.");
 
     private static Finding ForcedCluster(string name) => new(
         FindingLevel.Error,

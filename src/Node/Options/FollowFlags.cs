@@ -76,7 +76,7 @@ internal static class FollowRules
 
         if (follow is { IsReadOnly: true, ForwardsWrites: true })
         {
-            yield return "--follow-read-only never changes the followed cluster, so it cannot be combined with --follow-forward-writes.";
+            yield return "--follow-read-only never changes the source cluster, so it cannot be combined with --follow-forward-writes.";
         }
 
         if (follow is { User: not null, Password: null, PasswordFile: null })
@@ -113,7 +113,7 @@ internal static class FollowRules
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            return $"--follow: a file of the followed cluster's user or certificates cannot be used: {error.Message}";
+            return $"--follow: a password or certificate file for the source cannot be used: {error.Message}";
         }
     }
 }

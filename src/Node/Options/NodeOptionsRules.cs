@@ -202,7 +202,8 @@ internal static class TlsRules
 
         if (options.PeerTls.TrustedCaFile is { } authorities && authorities == options.ClientTls.TrustedCaFile)
         {
-            yield return "--trusted-ca-file and --peer-trusted-ca-file name the same authorities: a client could use its certificate to connect as a member.";
+            yield return "--trusted-ca-file and --peer-trusted-ca-file name the same CAs: a client could use its certificate to connect as "
+                + "a member.";
         }
     }
 

@@ -35,7 +35,7 @@ internal static class RootPassword
 
         if (options.Follow.IsOn)
         {
-            return ["--root-password-file cannot be given with --follow: a copy gets its users from the followed cluster."];
+            return ["--root-password-file cannot be given with --follow: a standby cluster gets its users from its source."];
         }
 
         try

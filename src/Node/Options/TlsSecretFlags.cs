@@ -112,7 +112,7 @@ internal static class TlsSecretFlags
         if (options.PeerTls is { TrustedCaFile: null, Auto: false } peer && (peer.CertFile ?? peer.ClientCertFile) is { } own)
         {
             errors.Add($"The members would reject {own}, which is not from --tls-secret-file: remove the flags of peer certificates, "
-                + "or name their authority with --peer-trusted-ca-file.");
+                + "or pass their CA certificate with --peer-trusted-ca-file.");
         }
 
         if (FindSuiteProblem(options) is { } problem && options.PeerTls.Protocols == SslProtocols.Tls12)

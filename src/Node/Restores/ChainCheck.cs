@@ -147,7 +147,8 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         lines.AddRange(problems.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
         if (problems.Length > 0)
         {
-            lines.Add($"  files left out: {problems.Length}. Replace damaged ones or move them away, or a restore may still choose them");
+            lines.Add($"  files left out: {problems.Length}. Replace the damaged files or move them away, "
+                + "because a restore may otherwise still use them");
         }
 
         int uncheckedCount = files.Count(file => !_files.IsChecked(file));
@@ -157,7 +158,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             lines.Add($"  not checked for damage{limit}: {uncheckedCount} of {files.Length} files; --check all reads them");
         }
 
-        string? failure = problems.Length > 0 ? $"files of chain {chain.Name} are damaged, or of another timeline"
+        string? failure = problems.Length > 0 ? $"files of chain {chain.Name} are damaged, or belong to another timeline"
             : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? DescribeGap(chain, periods)
             : uncheckedCount > 0 ? notChecked
             : null;

@@ -44,7 +44,8 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
             catch (Exception error) when (error is DamagedPieceException or InvalidProtocolBufferException)
             {
                 string cause = error is DamagedPieceException ? error.Message : $"{store.AddressOf(piece)} is damaged: {error.Message}";
-                throw new UnusableFileException(piece, $"{cause} The last state before this piece is --at {known.To.Revision}.", error);
+                throw new UnusableFileException(piece,
+                    $"{cause} The last state before this change file is --at {known.To.Revision}.", error);
             }
 
             var link = new ChainLink(known, knownMarkMs, piece, marks.ShownMs);
@@ -60,7 +61,8 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         {
             // By its index the file has the wanted revision, but another timeline has reached that index with fewer writes.
             throw new UnusableFileException(
-                known, $"{store.AddressOf(known)} is of another timeline than revision {plan.Revision}. Its last state is --at {known.To.Revision}.");
+                known, $"{store.AddressOf(known)} belongs to a different timeline than revision {plan.Revision}. "
+                    + $"Its last state is --at {known.To.Revision}.");
         }
 
         StateTables tables = _tables.Finish();

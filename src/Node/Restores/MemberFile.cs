@@ -24,7 +24,8 @@ internal static class MemberFile
         {
             if (directory is not null && !Path.IsPathFullyQualified(directory) && !IsGiven(name))
             {
-                errors.Add($"In {path}, {name} is '{directory}', which depends on where the member is started. Give its whole path with --{name}.");
+                errors.Add($"In {path}, {name} is '{directory}', which depends on where the member is started. "
+                    + $"Pass its absolute path with --{name}.");
             }
         }
 
@@ -43,7 +44,7 @@ internal static class MemberFile
         if (node.Cluster.DiscoverySettings.Count > 0 && !listsMembers && !IsGiven("initial-cluster"))
         {
             // Each member would be restored as a cluster of its own.
-            errors.Add($"{path} finds the members by discovery, which is not supported. Name them with --initial-cluster.");
+            errors.Add($"{path} uses discovery to find the members, which is not supported. List them in --initial-cluster.");
         }
 
         if (node.Join.ClusterSize > 1 && node.Join.IsOn && !IsGiven("initial-cluster"))
@@ -54,7 +55,8 @@ internal static class MemberFile
             }
             else
             {
-                errors.Add($"In {path}, join does not list the peer URL of each of the {node.Join.ClusterSize} members. Name them with --initial-cluster.");
+                errors.Add($"In {path}, join does not list the peer URL of each of the {node.Join.ClusterSize} members. "
+                    + "List them in --initial-cluster.");
             }
         }
 

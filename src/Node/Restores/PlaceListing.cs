@@ -76,12 +76,13 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
         {
             string others = PlaceText.DescribeOtherBackups(this);
             throw new IOException(
-                $"There is no continuous backup in {address}. Give the --backup-dir of a member that ran with --backup-continuous."
+                $"There is no continuous backup in {address}. Pass the --backup-dir of a member that ran with --backup-continuous."
                 + (others.Length == 0 ? "" : $" Or restore a full backup by its name, without --at:\n{others}"));
         }
 
         BackupChain[] named = [.. Chains.Where(chain => chain.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase))];
-        return named.Length > 0 ? named : throw new IOException($"There is no chain '{name}'. The place covers:\n{PlaceText.Describe(this, Chains)}");
+        return named.Length > 0 ? named : throw new IOException(
+            $"There is no chain '{name}'. The backup location covers:\n{PlaceText.Describe(this, Chains)}");
     }
 
     /// <inheritdoc cref="SavedCopies.CompareAsync"/>

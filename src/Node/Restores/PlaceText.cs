@@ -16,7 +16,7 @@ internal static class PlaceText
         List<string> covered = [.. periods.Select(period => $"  from {period.Start} to {period.End}")];
         if (!RestoreRules.IsCompleteToItsEnd(chain, periods))
         {
-            covered.Add($"  changes up to {chain.End} cannot be restored: a piece or their full backup is missing");
+            covered.Add($"  changes up to {chain.End} cannot be restored: a change file or their full backup is missing");
         }
 
         List<string> lines = [$"chain {chain.Name}{(chain.Last.IsEncrypted ? ", encrypted" : "")}"];

@@ -162,7 +162,7 @@ internal sealed class RestoreDirectory : IDisposable
             string inner = Path.Combine(_directory, name);
             string nextStep = ForeignFiles.HoldsMember(_disk, inner)
                 ? $"That is a data directory itself: to restore its member, use --data-dir {inner}"
-                : "Move that away, or choose another directory";
+                : "Move it away, or choose another directory";
             throw new IOException($"data-dir \"{_directory}\" not empty: it holds '{name}'. {nextStep}");
         }
     }

@@ -19,7 +19,8 @@ internal sealed class RestorePointFinder(
         if (covering.Length > 1)
         {
             throw new IOException(
-                $"Several clusters have saved {moment} in this place; choose one with --chain:\n{PlaceText.Describe(place, covering)}\n"
+                $"Several clusters have saved {moment} in this backup location; choose one with --chain:\n"
+                    + $"{PlaceText.Describe(place, covering)}\n"
                 + PlaceText.ListChoices(covering.Select(chain => commandOf(chain, moment))));
         }
 
@@ -32,7 +33,7 @@ internal sealed class RestorePointFinder(
             ({ } chain, null) => PlanRevision(chain, moment),
         };
         return plan ?? throw new IOException(
-            $"Cannot restore {moment}: {ExplainMissing(chains, moment)}. The place covers:\n{PlaceText.Describe(place, chains)}");
+            $"Cannot restore {moment}: {ExplainMissing(chains, moment)}. The backup location covers:\n{PlaceText.Describe(place, chains)}");
     }
 
     private static RestorePlan? PlanRevision(BackupChain chain, RestoreMoment moment)
@@ -76,7 +77,7 @@ internal sealed class RestorePointFinder(
 
         return chains.SelectMany(chain => chain.Periods).All(period => ValueOf(period.Start) > wanted)
             ? "it is before the oldest full backup"
-            : "it is in a gap, where changes were not saved or a piece is missing";
+            : "it is in a gap, where changes were not saved or a change file is missing";
     }
 
     private async Task<RestorePlan?> PlanTimeAsync(BackupChain chain, long timeMs, CancellationToken cancellation)
@@ -93,7 +94,7 @@ internal sealed class RestorePointFinder(
         {
             throw new IOException(
                 $"Cannot tell which revision was current at {BackupPosition.TextOf(timeMs)}, because a clock was wrong. "
-                + $"Give one of these with --at, or one between them: {string.Join(", ", choice.Revisions.Select(Describe))}.\n"
+                    + $"Pass one of these revisions as --at, or one between them: {string.Join(", ", choice.Revisions.Select(Describe))}.\n"
                 + PlaceText.ListChoices(choice.Revisions.Select(time => commandOf(chain, new RestoreMoment(time.Revision)))));
         }
 
@@ -112,12 +113,12 @@ internal sealed class RestorePointFinder(
 
         foreach (UnusableFileException failure in reader.Failures)
         {
-            remark($"The time was found without a file that cannot be read: {failure.Message}");
+            remark($"The revision for this time was determined without a file that cannot be read: {failure.Message}");
         }
 
         foreach (RevisionSpan jump in choice.Jumps)
         {
-            remark($"After {Describe(jump.From)}, the clock has jumped over this time. That revision is not used.");
+            remark($"After {Describe(jump.From)}, the clock jumped over this time. That revision is not used.");
         }
 
         return RestorePlan.ToTime(period, found.Revision, timeMs);

@@ -32,12 +32,14 @@ internal static class RestoreText
         {
             // The other flags of this command, such as --name, are about this member only.
             string[] shared = [.. options.MemberFlags.Where(static flag => flag.StartsWith("--initial-cluster", StringComparison.Ordinal))];
-            lines.Add("Members with another state are refused. Restore each other member with this command, and with its own configuration file:");
+            lines.Add("All members must be restored to the same state, or they reject each other. "
+                + "Restore each other member with this command, and with its own configuration file:");
             lines.Add("  " + CommandText.Of([.. SourceWordsOf(result.ForOthers, source, options), "--config-file", file, .. shared]));
         }
         else if (others.Length > 0)
         {
-            lines.Add("Members with another state are refused. Restore each other member with its command, and with its own paths:");
+            lines.Add("All members must be restored to the same state, or they reject each other. "
+                + "Restore each other member with its command, and with its own paths:");
             lines.AddRange(others.Select(member => "  " + CommandText.Of([.. SourceWordsOf(result.ForOthers, source, options), .. WordsOf(member, node)])));
         }
 

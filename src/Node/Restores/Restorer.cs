@@ -117,7 +117,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         if (RestoreRules.FindNewerBackup(content, chain) is { } newer)
         {
             remark($"The full backup {place.AddressOf(newer)} is newer than the end of chain {chain.Name}, {chain.End}. "
-                + "To restore that file instead, name it and leave out --at. 'webetcd snapshot list' shows whose it is.");
+                + "To restore that file instead, pass its name and omit --at. 'webetcd snapshot list' shows which cluster it belongs to.");
         }
 
         string list = PlaceText.Describe(content, verdict.Chains);
@@ -127,20 +127,23 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         {
             case LatestOutcome.Unclear:
                 throw new IOException(
-                    $"Several clusters have saved changes in this place, and the newest may be the wrong one. Choose one with --chain:\n{list}{choices}");
+                    "Several clusters have saved changes in this backup location, and the newest may be the wrong one. "
+                        + $"Choose one with --chain:\n{list}{choices}");
             case LatestOutcome.RestoreUnderWay:
                 throw new IOException(
-                    "The other members were restored already, and wait for this one. To give it their state, restore it with: "
-                    + $"{content.ClusterOf(chain)!.Restored!.ToArguments()}\n"
-                    + $"If that cluster is lost too, restore all members with: --chain {chain.Name} --at latest");
+                    "The other members have already been restored, and are waiting for this one. "
+                        + $"To restore it to the same state, use: {content.ClusterOf(chain)!.Restored!.ToArguments()}\n"
+                        + $"If that cluster is lost too, restore all members with: --chain {chain.Name} --at latest");
             case LatestOutcome.Incomplete:
                 string orChain = verdict.Chains.Count > 1 ? ", or another chain with --chain" : "";
                 throw new IOException(
-                    $"Cannot restore the latest state. Give an earlier time or revision with --at{orChain}. The place covers:\n{list}{choices}");
+                    $"Cannot restore the latest state. Pass an earlier time or revision as --at{orChain}. The backup location covers:\n"
+                        + $"{list}{choices}");
             case LatestOutcome.Forked:
                 throw new IOException($"Cannot tell which state is the latest. {ChoiceText.Explain(verdict.Fork!, _store)}");
             case LatestOutcome.Successor:
-                remark($"Chain {chain.Name} is used, since it succeeds the others that can be restored; --chain chooses another:\n{list}");
+                remark($"Chain {chain.Name} is used, because it is the successor of the other restorable chains. "
+                    + $"To choose another one, use --chain:\n{list}");
                 break;
         }
 
@@ -158,7 +161,8 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             try
             {
                 RestoreResult result = await FollowPlanAsync(content, chain, next, timeMs, request, target, cancellation);
-                failures.ForEach(failure => remark($"{AddressOf(failure.File)} could not be used. Other files have given the same state."));
+                failures.ForEach(failure => remark(
+                    $"{AddressOf(failure.File)} could not be used. The same state was restored from other files."));
                 return result;
             }
             catch (UnusableFileException failure)
@@ -183,7 +187,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
             if (!HasHash(file, header.BackupSha256))
             {
-                throw new IOException($"{address} is not the full backup that the changes continue.");
+                throw new IOException($"{address} is not the full backup that the change files build on.");
             }
 
             if (!skipsHashCheck)
@@ -209,8 +213,9 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         RestoredState state = await replay.ReadAsync($"revision {plan.Revision} of chain {chain.Name}", markMs, cancellation);
         if (!replay.AreTablesExact)
         {
-            remark("The member that saved this moment had restarted or fallen behind. Keys are exact; "
-                + "users and the compacted revision may be those of an earlier moment, and there may be more leases.");
+            remark("The member that saved this point in time had restarted or fallen behind. "
+                + "The keys are exact, but the users and the compacted revision may be from an earlier time, "
+                + "and there may be additional leases.");
         }
 
         state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
@@ -227,12 +232,13 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         ExplainBump(choice, content.HighestRevision);
         if (request.Bump is null && content.Problem is { } problem)
         {
-            remark($"Cannot look for earlier restores in {place.Address}: {problem} If there was one, give a higher --bump-revision than then.");
+            remark($"Cannot look for earlier restores in {place.Address}: {problem} If there was one, "
+                + "pass a higher --bump-revision than that restore used.");
         }
 
         if (request.RootPasswordFile is { } passwordFile && !RestoredRoot.TrySetPassword(state.Tables, passwordFile))
         {
-            remark("The backup has no user root, so no password is set. A member that starts with --root-password-file creates root.");
+            remark("The backup has no root user, so no password is set. A member that starts with --root-password-file creates root.");
         }
 
         var record = new RestoreRecord
@@ -251,19 +257,21 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
 
     private void ExplainBump(BumpChoice choice, long highest)
     {
-        string seen = $"The place shows that clients have seen revisions up to {highest}.";
+        string seen = $"The backup location shows that clients have seen revisions up to {highest}.";
         switch (choice.Outcome)
         {
             case BumpOutcome.Raised:
-                remark($"{seen} So that none is given out again, this restore uses --bump-revision {choice.Bump}.");
+                remark($"{seen} To avoid reusing any of them, this restore uses --bump-revision {choice.Bump}.");
                 break;
             case BumpOutcome.GivenTooLow:
-                remark($"Warning: {seen} With --bump-revision {choice.Bump} some are given out again, and watchers miss changes without an error. "
-                    + $"Unless the other members already run with this number, restore all of them with --bump-revision {choice.SafeBump}.");
+                remark($"Warning: {seen} With --bump-revision {choice.Bump}, some of them are reused for different data, "
+                    + "and watchers miss changes without an error. Unless the other members already run with this value, "
+                    + $"restore all members with --bump-revision {choice.SafeBump}.");
                 break;
             case BumpOutcome.AsOtherMembers:
-                remark($"The other members were restored to this revision and wait for this one, so it gets their --bump-revision {choice.Bump}. "
-                    + $"If you are restoring all members once more, use --bump-revision {choice.SafeBump} instead.");
+                remark("The other members were restored to this revision and are waiting for this one, "
+                    + $"so it uses their --bump-revision {choice.Bump}. If you are restoring all members again, "
+                    + $"use --bump-revision {choice.SafeBump} instead.");
                 break;
         }
     }

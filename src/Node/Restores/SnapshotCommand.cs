@@ -62,14 +62,15 @@ internal static class SnapshotCommand
             if (place.ChainOf(backup.Name) is not null || place.Chains.Any(chain => takenAt is null || chain.End.Time >= takenAt))
             {
                 string remedy = offersAt ? "To include them, add --at latest." : "'webetcd snapshot list' shows them.";
-                await remarks.WriteLineAsync($"The place also has a continuous backup, whose changes are left out. {remedy}");
+                await remarks.WriteLineAsync($"The backup location also has a continuous backup, whose changes are not included. {remedy}");
             }
 
             SavedCluster[] clusters = [.. place.Clusters.Where(static cluster => cluster.Backups.Count > 0)];
             if (clusters.Length > 1)
             {
                 string list = string.Join('\n', clusters.Select(PlaceText.DescribeLastBackup));
-                await remarks.WriteLineAsync($"Warning: several clusters have backups there. If the newest is the wrong one, name the file to use:\n{list}");
+                await remarks.WriteLineAsync("Warning: several clusters have backups in this location. "
+                    + $"If the newest is the wrong one, name the file to use:\n{list}");
             }
         }
 
@@ -93,7 +94,7 @@ internal static class SnapshotCommand
         await output.WriteLineAsync(report.Text);
         if (!report.IsRestorable)
         {
-            await errors.WriteLineAsync("webetcd snapshot: No moment of this continuous backup can be restored.");
+            await errors.WriteLineAsync("webetcd snapshot: No point in time of this continuous backup can be restored.");
             return NothingRestorable;
         }
 

@@ -27,19 +27,22 @@ internal sealed partial class LogEndFindings(DiscardedLogEnd? end) : IFindingSou
                 FindingLevel.Warning,
                 FindingCodes.LogCutShort,
                 "The WAL was cut short: writes may be lost",
-                $"At the start, {end.Path} ended within its records, after {end.Offset} bytes. Interrupted copying does that. "
-                + "This member has gone on without the rest, which may have had acknowledged writes.",
-                "If the directory was copied, stop the member and copy it again. Otherwise look for newer data with 'webetcd doctor --compare'. "
-                + "This finding ends with the next start, also if writes are lost.")
+                $"At startup, {end.Path} ended in the middle of its records, after {end.Offset} bytes. An interrupted copy can cause this. "
+                    + "The member has continued without the rest of the file, which may have contained acknowledged writes.",
+                "If the data directory was copied, stop the member and copy it again. "
+                    + "Otherwise look for newer data with 'webetcd doctor --compare'. "
+                    + "This finding clears at the next start, even if writes were lost.")
             {
                 IsNotifiedAtOnce = true,
             };
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The WAL was cut short: {Path} ends within its records, after {Bytes} bytes. Acknowledged writes may be lost")]
+    [LoggerMessage(Level = LogLevel.Error, Message =
+        "The WAL was cut short: {Path} ends in the middle of its records, after {Bytes} bytes. Acknowledged writes may be lost")]
     private static partial void CutShort(ILogger logger, string path, long bytes);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Discarded an incomplete write at the end of the WAL, as a crash leaves it: {Path} from offset {Offset} on")]
+    [LoggerMessage(Level = LogLevel.Information, Message =
+        "Discarded an incomplete write at the end of the WAL, which is normal after a crash: {Path} from offset {Offset} on")]
     private static partial void Discarded(ILogger logger, string path, long offset);
 }

@@ -34,8 +34,9 @@ internal static class Recovery
         return !IsLogNew(storage) || storedIdentity == start.Identity
             ? storedIdentity
             : throw new IOException(
-                $"The data directory belongs to member {storedIdentity.MemberId:x} of cluster {storedIdentity.ClusterId:x} and is still empty, but this start is member "
-                + $"{start.Identity.MemberId:x} of cluster {start.Identity.ClusterId:x}: start it with the options it was made with, or give another --data-dir.");
+                $"The data directory belongs to member {storedIdentity.MemberId:x} of cluster {storedIdentity.ClusterId:x} and is still "
+                    + $"empty, but this start is member {start.Identity.MemberId:x} of cluster {start.Identity.ClusterId:x}: "
+                    + "start it with the flags that it was created with, or use another --data-dir.");
     }
 
     /// <summary>

@@ -146,7 +146,7 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
         return current.FindIssuerProblem(issuer, kind)
             ?? Verify(certificate, [], [current.Find(issuer)!.Certificate], purpose)
             ?? (kind == AuthorityKind.Clients && UserCertificate.Of(certificate, issuer) is var user && current.Notes.IsWithdrawn(user)
-                ? $"it was withdrawn (user {CertificateTrust.Printable(user.User)}, serial number {user.Serial})"
+                ? $"it was revoked (user {CertificateTrust.Printable(user.User)}, serial number {user.Serial})"
                 : null);
     }
 

@@ -107,10 +107,12 @@ internal sealed record DateProblem(WatchedCertificate Certificate, DateState Sta
         _ when State == DateState.NotYetValid => CheckClock + ".",
         CertificateRole.Own => "Replace the certificate and key files: the node reads the new ones without a restart. "
             + "If the node generated the certificate itself, restart the node to renew it.",
-        CertificateRole.Generation => "Rotate the secret, beginning with 'webetcd tls rotate trust'. The page Cluster shows each next step.",
+        CertificateRole.Generation =>
+            "Rotate the secret, beginning with 'webetcd tls rotate trust'. The Cluster page shows each next step.",
         CertificateRole.User => "Issue a new one with 'webetcd tls client', and restart the client with it.",
-        _ => "New connections fail without it, while open ones go on. Put its successor into the file, and replace the certificates that it "
-            + "has issued. Then remove it. The node reads the files without a restart.",
+        _ => "New connections fail without it, while open ones keep working. "
+            + "Add its successor to the file, and replace the certificates that it issued. Then remove it. "
+            + "The node reloads the files without a restart.",
     };
 
     /// <summary>Soon means in the last tenth of the validity, but at most 30 days before the end, or 90 days for an issuer.</summary>
@@ -154,7 +156,7 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
         string[] problems = [.. tls.FileProblems.Select(problem => $"This node cannot use {problem}.")];
         if (problems.Length > 0)
         {
-            string cause = $"{string.Join(' ', problems)} It goes on with the last good content, but its next start would fail.";
+            string cause = $"{string.Join(' ', problems)} It continues with the last valid content, but its next start would fail.";
             const string NextStep = "Copy the whole file again, and let the node's user read it. No restart is needed.";
             yield return new Finding(FindingLevel.Warning, FindingCodes.TlsFileUnusable, "A file for TLS cannot be used", cause, NextStep);
         }
@@ -170,7 +172,8 @@ internal sealed class CertificateFindings(NodeTls tls, TimeProvider time) : IFin
                 FindingLevel.Advice,
                 FindingCodes.BrowserNames,
                 "Browsers refuse the certificate of this node",
-                $"It also names {string.Join(", ", missing)}, which the authority for browsers lacks. So browsers refuse it under all its names.",
+                $"It also names {string.Join(", ", missing)}, which the browser CA does not cover. "
+                    + "Browsers therefore refuse it under all its names.",
                 $"Run: webetcd tls browser '{all}' DIR. Then import the new file into browsers, and copy secret.pem to all members.");
         }
     }

@@ -158,7 +158,7 @@ internal sealed class OpenConnections(AuthorityKind kind, ILogger logger)
 
             if (User is not null && !ReferenceEquals(secret, _allowedBy.Secret) && secret!.Notes.IsWithdrawn(User))
             {
-                return $"the certificate {User.Serial} was withdrawn";
+                return $"the certificate {User.Serial} was revoked";
             }
 
             if (list is not null && list != _allowedBy.List && IsRevoked?.Invoke(list) == true)

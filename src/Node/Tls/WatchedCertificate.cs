@@ -19,7 +19,7 @@ internal sealed record WatchedCertificate(string Use, CertificateRole Role, stri
     ];
 
     public static WatchedCertificate OfIssuer(X509Certificate2 issuer, string use, string file) => issuer.Subject == issuer.Issuer
-        ? Of(issuer, use, CertificateRole.Authority, $"the authority {issuer.Subject} in {file}")
+        ? Of(issuer, use, CertificateRole.Authority, $"the CA {issuer.Subject} in {file}")
         : Of(issuer, use, CertificateRole.Intermediate, $"the intermediate certificate {issuer.Subject} in {file}");
 }
 

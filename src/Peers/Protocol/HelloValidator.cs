@@ -65,7 +65,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         HelloCode.ClusterIdMismatch => ExplainOtherCluster(hello.ClusterId, hello.Restore, answer.ClusterId, answer.Restore),
         HelloCode.NotThisMember => $"it is member {answer.MemberId:x}, not {hello.To:x}",
         HelloCode.Removed => $"this member, {hello.From:x}, was removed from the cluster",
-        HelloCode.ForcedOut => "it was started with --force-new-cluster, and goes on without this member",
+        HelloCode.ForcedOut => "it was started with --force-new-cluster, and continues without this member",
         HelloCode.OtherDirectory => $"this member, {hello.From:x}, had another data directory before",
         HelloCode.UnknownVersion => $"it ({answer.Software}) uses protocol version {answer.Version}, this member {hello.Version}",
         _ => $"it sent the unknown answer {(byte)answer.Code}",

@@ -27,6 +27,7 @@ internal static class RestoreMismatch
             ("", _) => "this member",
             _ => "the member that has the wrong state",
         };
-        return $"To go on with the restored state, stop {member}, move its data away, and restore it with the command that the first restore printed.";
+        return $"To continue with the restored state, stop {member}, move its data away, "
+            + "and restore it with the command that the first restore printed.";
     }
 }

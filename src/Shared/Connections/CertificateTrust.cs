@@ -71,7 +71,7 @@ internal static class CertificateTrust
         string? lastProblem = Verify(certificate, [.. sent.Take(MaxIssuersTried), .. authorities], authorities, purpose, IsRevoked);
         return lastProblem is null or Revoked
             ? lastProblem
-            : firstProblem ?? $"no trusted authority has issued it; its issuer is {Printable(certificate.Issuer)}";
+            : firstProblem ?? $"no trusted CA has issued it; its issuer is {Printable(certificate.Issuer)}";
     }
 
     /// <summary>Lists the paths from a certificate to a trusted one by names alone, shortest first.</summary>
@@ -122,7 +122,7 @@ internal static class CertificateTrust
         DateTime now = DateTime.UtcNow;
         for (int i = 0; i < path.Length; i++)
         {
-            string name = i == 0 ? "it" : $"its authority {Printable(path[i].Subject)}";
+            string name = i == 0 ? "it" : $"its CA {Printable(path[i].Subject)}";
             DateTime from = path[i].NotBefore.ToUniversalTime();
             DateTime to = path[i].NotAfter.ToUniversalTime();
             if (now < from || now > to)

@@ -141,7 +141,8 @@ internal sealed class RecoveryOptions
             : new RecoveryStep(
                 StepKind.Connect,
                 names,
-                $"Wait some seconds for an election. If none succeeds, and no finding names a disk, repair the network between {string.Join(", ", names)}");
+                "Wait a few seconds for an election. If no leader is elected and no finding reports a disk problem, "
+                    + $"repair the network between {string.Join(", ", names)}");
         return new RecoveryOption(_kept, Remedy.Resume, [step]);
     }
 
@@ -162,7 +163,7 @@ internal sealed class RecoveryOptions
             .. SetAside(others),
             .. _kept.KeptFolder is { } folder ? [RecoverySteps.PutBack(own.Member, folder)] : Array.Empty<RecoveryStep>(),
             .. RecoverySteps.Force(own.Member, _kept.State.HasForceFlag),
-            RecoverySteps.Disarm(etcdctl) with { Text = "If writes fail with 'corrupt cluster', end the alarm" },
+            RecoverySteps.Disarm(etcdctl) with { Text = "If writes fail with 'corrupt cluster', disarm the alarm" },
             .. RecoverySteps.Return(MembersOf(returning), Joins, etcdctl),
         ];
         return new RecoveryOption(_kept, Remedy.Force, steps);

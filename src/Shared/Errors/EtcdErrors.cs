@@ -87,5 +87,6 @@ public static class EtcdErrors
     /// <summary>A write to a cluster that copies another one. The code is one that clients do not retry.</summary>
     /// <param name="source">Endpoints of the copied cluster, without credentials.</param>
     public static EtcdError FollowsAnotherCluster(string source) =>
-        new(StatusCode.FailedPrecondition, $"etcdserver: this cluster is a copy of {source} and accepts no writes: write there, or run 'webetcd take-over'");
+        new(StatusCode.FailedPrecondition,
+            $"etcdserver: this cluster is a standby of {source} and accepts no writes: write there, or run 'webetcd take-over'");
 }

@@ -63,7 +63,7 @@ public static class ClusterChecks
 
     private static Sight Members(ClusterEvidence seen) => seen.AllReport
         ? new($"{seen.Reporting.Count} of {Count(seen.View.Members.Count)} answered", seen.AgeOf(seen.Reporting))
-        : new($"{ClusterFindings.NamesOf(seen.Silent)} did not answer lately");
+        : new($"{ClusterFindings.NamesOf(seen.Silent)} did not answer recently");
 
     private static Sight Leader(ClusterEvidence seen)
     {
@@ -86,12 +86,12 @@ public static class ClusterChecks
         MemberView[] behind = [.. seen.View.Members.Where(member => seen.View.FindLastingLag(member.MemberId) is not null)];
         if (behind.Length > 0)
         {
-            return new($"The leader's connection to {ClusterFindings.NamesOf(behind)} is not seen to carry all entries");
+            return new($"It is not confirmed that all entries from the leader reach {ClusterFindings.NamesOf(behind)}");
         }
 
         return seen.AllReport && seen.Reporting.All(IsConnectedToAll)
-            ? new("Each member was connected to each other one", seen.AgeOf(seen.Reporting))
-            : new("Not all members have reported a connection to each other one");
+            ? new("Each member was connected to every other member", seen.AgeOf(seen.Reporting))
+            : new("Not all members have reported a connection to every other member");
     }
 
     private static Sight MemberLists(ClusterEvidence seen) =>
@@ -119,7 +119,7 @@ public static class ClusterChecks
         ];
         if (open.Length > 0)
         {
-            return new($"The last comparison of hashes does not vouch for {ClusterFindings.NamesOf(open)}");
+            return new($"The last hash comparison does not cover {ClusterFindings.NamesOf(open)}");
         }
 
         return seen.AgeOf(at) > MaxScanAge
@@ -129,14 +129,14 @@ public static class ClusterChecks
 
     private static Sight Alarms(ClusterEvidence seen, MemberView serving) => seen is { IsCurrent: true, View.Alarms.Count: 0 }
         ? new($"No alarm was active at entry {serving.Raft.AppliedIndex}", seen.AgeOf(seen.Followers))
-        : new("This member may not know the present alarms, because it has not caught up with a leader");
+        : new("This member may not know the current alarms, because it has not caught up with a leader");
 
     private static Sight Writes(ClusterEvidence seen)
     {
         MemberView[] writing = [.. seen.Reporting.Where(HasWrites)];
         if (writing.Length == 0 || seen.Leader is null)
         {
-            return new("No write was seen to complete under a leader in the last seconds");
+            return new("No write was seen to complete under a leader in the last few seconds");
         }
 
         TimeSpan median = writing.Max(member => member.Traffic.WriteLatency.P50);
@@ -175,7 +175,7 @@ public static class ClusterChecks
         TimeSpan AgeOfPass(MemberView member) => member.Storage.VerifiedAt is { } at ? seen.AgeOf(at) : TimeSpan.MaxValue;
         MemberView[] unread = [.. seen.View.Members.Where(member => !seen.Reports(member.MemberId) || AgeOfPass(member) > MaxScanAge)];
         return unread.Length > 0
-            ? new($"The files of {ClusterFindings.NamesOf(unread)} are not known to have been read for damage in the last two days")
+            ? new($"The files of {ClusterFindings.NamesOf(unread)} are not known to have been checked for damage in the last two days")
             : new("Each member read all its files without finding damage", seen.Reporting.Max(AgeOfPass));
     }
 

@@ -93,7 +93,7 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
 
     /// <summary>The finding for users other than root, without the backup location and its errors.</summary>
     public Finding ForAll() => Code.Checks.Contains(CheckNames.Backups)
-        ? this with { Cause = "Only users with the role root see the details of backups.", NextStep = "Ask again as root." }
+        ? this with { Cause = "Only users with the root role can see the details of backups.", NextStep = "Sign in as root to see them." }
         : this;
 }
 

@@ -31,18 +31,18 @@ internal static class CommitChecks
 
     private static Finding Late(string name, LateCommitsView report)
     {
-        string restart = $" If only the link of {name} is bad, restart {name}, so that the others elect a leader.";
+        string restart = $" If only the network link of {name} is at fault, restart {name} so that the other members elect a new leader.";
         (string reason, string step) = report.State switch
         {
             LateCommitsState.NoOtherQuorum => (
-                $" {name} stays because the other voters are not known to form a quorum without it.", ""),
+                $" {name} remains the leader because the other voters are not known to form a quorum without it.", ""),
             LateCommitsState.BudgetSpent => (
-                $" {name} stays because a leader has resigned in the last ten minutes, or may have. "
-                    + "Overload would delay every leader.",
+                $" {name} remains the leader because a leader has resigned, or may have resigned, in the last ten minutes. "
+                    + "An overload would delay any leader.",
                 restart),
             LateCommitsState.OthersCatchUp => (
-                $" {name} stays for now, because other voters were absent and have not caught up.", restart),
-            LateCommitsState.TurnedOff => ($" {name} stays because it runs with --auto-leader-moves=false.", restart),
+                $" {name} remains the leader for now, because other voters were absent and have not caught up.", restart),
+            LateCommitsState.TurnedOff => ($" {name} remains the leader because it runs with --auto-leader-moves=false.", restart),
             _ => ("", ""),
         };
         return new Finding(
@@ -59,7 +59,7 @@ internal static class CommitChecks
         $"{name} resigned as leader because it did not commit in time",
         $"{name} resigned {Units.AgeInSentence(resignation.Age)} ago, in term {resignation.Term}, "
             + $"when an entry had waited {Units.Seconds(resignation.Delay)} for a quorum. "
-            + "A bad link and overload both have that effect.",
+            + "The cause may be a bad network link or an overload.",
         CheckLinks(name))
     {
         Subject = name,
@@ -67,5 +67,5 @@ internal static class CommitChecks
 
     private static string CheckLinks(string name) =>
         $"Check the bandwidth and the packet loss between {name} and the other members. "
-        + "If all links are too slow for the writes, let the clients write less.";
+            + "If all links are too slow for the writes, reduce the clients' write rate.";
 }

@@ -11,7 +11,7 @@ public static class DamageChecks
     public const string FolderLabel = "damaged";
 
     /// <summary>The only voter knows its backups, and replaces this step by <see cref="IFindingSource.Explain"/>.</summary>
-    public const string RestoreStep = "Restore a backup. The log and the dashboard of that member have the commands.";
+    public const string RestoreStep = "Restore a backup. That member's log and dashboard show the commands.";
 
     /// <summary>With fewer voters, the others have no quorum without the damaged member.</summary>
     private const int MinVotersToHeal = 3;
@@ -37,9 +37,9 @@ public static class DamageChecks
                 FindingLevel.Warning,
                 FindingCodes.DataUnverified,
                 $"{member.NameOrId()} cannot verify its data",
-                $"Reading has failed: {member.Storage.VerificationFailure.TrimEnd('.')}. The member may not start again.",
-                "Check that the file exists and that the member may read and write it. After an I/O error, replace the disk and the member. "
-                + "The member tries again every 30 seconds.")
+                $"Reading the data failed: {member.Storage.VerificationFailure.TrimEnd('.')}. The member may not be able to start again.",
+                "Check that the file exists and that the member has permission to read and write it. "
+                    + "After an I/O error, replace the disk and the member. The member retries every 30 seconds.")
             {
                 Subject = member.NameOrId(),
             };
@@ -57,8 +57,8 @@ public static class DamageChecks
 
         if (sound.Length <= others.Length / 2)
         {
-            return "Remove no member and delete no data yet: too few of the other members are running and sound. Start those that are stopped. "
-                + "If they are damaged too, follow 'Several damaged members' in docs/troubleshooting.md.";
+            return "Do not remove any member or delete any data yet, because too few of the other members are running and intact. "
+                + "Start those that are stopped. If they are damaged too, follow 'Several damaged members' in docs/troubleshooting.md.";
         }
 
         var damaged = new KnownMember(member.MemberId, member.NameOrId(), member.PeerUrls)
@@ -73,7 +73,8 @@ public static class DamageChecks
         }
 
         return others.Length + 1 >= MinVotersToHeal
-            ? "Check its disk. With --join, the leader replaces the member when that is safe, and its old data is set aside. If it waits, a finding says why."
+            ? "Check its disk. With --join, the leader replaces the member automatically as soon as that is safe, "
+                + "and its old data is set aside. If the replacement has to wait, another finding gives the reason."
             : "Check its disk. Then remove the member while it still runs, and start it again, so that --join replaces it: "
                 + RecoverySteps.Remove(damaged, etcdctl).Command;
     }

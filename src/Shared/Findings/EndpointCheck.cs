@@ -38,7 +38,8 @@ public static class EndpointCheck
 {
     public const string Name = "endpoints";
 
-    public const string NextStep = $"If they are meant to be one cluster, {RecoverySteps.Doctor} with these endpoints prints the steps.";
+    public const string NextStep =
+        $"If they are meant to be one cluster, run {RecoverySteps.Doctor} with these endpoints to get a recovery plan.";
 
     /// <param name="reports">Of the endpoints that have answered, asked at the same time.</param>
     /// <param name="silent">The addresses of the other endpoints.</param>
@@ -93,12 +94,12 @@ public static class EndpointCheck
 
         if (reports.FirstOrDefault(report => report.IsWaiting) is { } waiting)
         {
-            return $"{waiting.Member} waits, and is no member yet";
+            return $"{waiting.Member} is waiting to join, and is not a member yet";
         }
 
         if (reports.FirstOrDefault(report => report.Members.All(member => member.Process is null)) is { } old)
         {
-            return $"{old.Member} gives no proof of that, probably because of its release";
+            return $"{old.Member} does not report enough to verify this, probably because it runs an earlier release";
         }
 
         if (reports.FirstOrDefault(report => report.Leader is null) is { } leaderless)
@@ -117,7 +118,7 @@ public static class EndpointCheck
         }
 
         return reports.FirstOrDefault(report => !HearTheSame(reports[0], report)) is { } apart
-            ? $"{reports[0].Member} and {apart.Member} hear from no common member"
+            ? $"{reports[0].Member} and {apart.Member} are not in contact with any common member"
             : null;
     }
 

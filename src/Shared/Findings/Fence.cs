@@ -11,6 +11,8 @@ public static class Fence
         FindingLevel.Error,
         FindingCodes.Fenced,
         "Fenced by a takeover: writes are refused",
-        "Another cluster has raised a CORRUPT alarm here to take over the writes. This alarm reports no damage.",
-        "Move the clients to the new cluster, and stop this one. To go back, run webetcd take-over --unfence there. Do not disarm the alarm.");
+        "Another cluster has raised a CORRUPT alarm on this one in order to take over its writes. "
+            + "The alarm does not mean that data is damaged.",
+        "Point the clients to the new cluster, and stop this one. To roll back, run webetcd take-over --unfence against the new cluster. "
+            + "Do not disarm the alarm.");
 }

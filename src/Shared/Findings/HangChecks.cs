@@ -25,11 +25,12 @@ public static class HangChecks
     {
         string name = member.NameOrId();
         string awaited = member.Storage.AwaitedPath is { Length: > 0 } path ? path : "a sync of its WAL";
-        string effect = areOthersQuorum ? "The other members are a quorum." : "Too few disks of voting members answer, so writes may wait.";
+        string effect = areOthersQuorum ? "The other members form a quorum." : "Too few voting members have a responding disk, "
+            + "so writes may wait.";
         string move = "";
         if (areOthersQuorum && isLeader)
         {
-            effect = "It still leads, so writes may wait.";
+            effect = "It is still the leader, so writes may wait.";
             move = "Make another member the leader with etcdctl move-leader. ";
         }
 
@@ -39,9 +40,9 @@ public static class HangChecks
             areOthersQuorum ? FindingLevel.Warning : FindingLevel.Error,
             FindingCodes.DiskHangs,
             $"The disk of {name} has not answered for {Units.AgeInSentence(wait)}",
-            $"{name} runs, and waits for {awaited}. {effect}",
-            $"{move}Check that disk or volume, and the kernel's log on the machine of {name}. "
-            + "Keep its data: the member goes on when the disk answers.")
+            $"{name} is running, but is waiting for {awaited}. {effect}",
+            $"{move}Check that disk or volume, and the kernel log on the machine of {name}. "
+                + "Keep its data: the member continues when the disk responds.")
         {
             Subject = name,
         };

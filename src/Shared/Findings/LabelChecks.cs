@@ -22,7 +22,7 @@ internal static class LabelChecks
             hasTwoNames ? FindingLevel.Warning : FindingLevel.Advice,
             FindingCodes.ClusterLabelsDiffer,
             "The cluster's name or colour differs between members",
-            $"{values}. A page shows the setting of the member that serves it, and notifications use only one of the names.",
+            $"{values}. The dashboard shows the setting of the member that serves it, and notifications use only one of the names.",
             $"{(hasTwoVersions ? "Finish the upgrade. Then give" : "Give")} all members the same --cluster-name and --cluster-color.");
     }
 

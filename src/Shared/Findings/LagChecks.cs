@@ -45,8 +45,9 @@ internal static class LagChecks
         || (link is not null && SnapshotChecks.Repeats(link) && !lag.AreLargeMessagesStuck);
 
     private static string DescribeLag(MemberView member, MemberLag lag) =>
-        $"{member.NameOrId()} runs, but does not catch up. It has not confirmed {Units.Plural((long)lag.Entries, "entry", "entries")}, "
-        + $"of which the first was committed at least {Units.AgeInSentence(lag.Age)} ago.";
+        $"{member.NameOrId()} is running, but does not catch up. "
+            + $"It has not confirmed {Units.Plural((long)lag.Entries, "entry", "entries")}, "
+            + $"of which the first was committed at least {Units.AgeInSentence(lag.Age)} ago.";
 
     private static string DescribeRoundTrip(MemberView leader, LinkView? link) => link?.RoundTrip is { } roundTrip
         ? $"The last round trip from leader {leader.NameOrId()} to it took {Units.LatencyInSentence(roundTrip)}."
@@ -61,11 +62,11 @@ internal static class LagChecks
 
         int quorum = (seen.View.Members.Count(other => !other.IsLearner) / 2) + 1;
         int spare = seen.Followers.Count(other => !other.IsLearner) - quorum;
-        return "Its clients wait, and its serializable reads return old data. " + spare switch
+        return "Its clients wait, and its serializable reads return stale data. " + spare switch
         {
             < 0 => "Too few of the others are seen to follow the leader, so writes may wait.",
             0 => "If one more voting member fails, writes may stop.",
-            _ => "The others are a quorum.",
+            _ => "The others form a quorum.",
         };
     }
 
@@ -74,13 +75,15 @@ internal static class LagChecks
         string name = member.NameOrId();
         if (member is { Reachable: true, Raft.IsHeldByDisk: true })
         {
-            return $"{name} has lately waited for its disk. Check that disk first, and then the network between {leader} and {name}.";
+            return $"{name} has recently been waiting for its disk. Check that disk first, "
+                + $"and then the network between {leader} and {name}.";
         }
 
         return lag.AreLargeMessagesStuck
-            ? $"Small messages pass between {leader} and {name}, but large ones get stuck. Check the MTU of both machines, "
-                + "and of each tunnel or overlay network between them. Heavy loss of packets or a very slow link has the same effect."
-            : $"Check the bandwidth and the loss of packets between {leader} and {name}, and the processor and the log of {name}. "
-                + "If the link is too slow for the writes, let the clients write less.";
+            ? $"Small messages pass between {leader} and {name}, but large ones get stuck. "
+                + "Check the MTU of both machines, and of each tunnel or overlay network between them. "
+                + "Heavy packet loss or a very slow link has the same effect."
+            : $"Check the bandwidth and packet loss between {leader} and {name}, and the CPU usage and log of {name}. "
+                + "If the link is too slow for the writes, reduce the clients' write rate.";
     }
 }

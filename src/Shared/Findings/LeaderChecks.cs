@@ -24,14 +24,16 @@ internal static class LeaderChecks
         string move = $"Make {nearName} the leader, unless you want {name} to lead.";
         (string reason, string step) = report.State switch
         {
-            SlowLeaderState.Chosen => ($" {name} stays because leadership was handed to it, and it has been distant since.", move),
+            SlowLeaderState.Chosen => (
+                $" {name} remains the leader because leadership was transferred to it, and it has been distant ever since.", move),
             SlowLeaderState.TurnedOff => (
-                $" {name} stays because it runs with --auto-leader-moves=false or --slow-disk-handover=false.", move),
+                $" {name} remains the leader because it runs with --auto-leader-moves=false or --slow-disk-handover=false.", move),
             SlowLeaderState.Paused => (
-                $" {name} stays because it has begun a handover for this reason within the last hour.",
+                $" {name} remains the leader because it already began a handover for this reason within the last hour.",
                 $"Make {nearName} the leader. If {name} is not far away, look for a link that is overloaded."),
             SlowLeaderState.NoSuccessor => (
-                $" {name} stays because no near voter is known to have all committed entries, a sound disk and no recent resignation.",
+                $" {name} remains the leader because no nearer voter is known to have all committed entries, "
+                    + "a healthy disk and no recent resignation.",
                 $"Look at the disk and the WAL of {nearName} on the Storage page."),
             _ => ("", move),
         };
@@ -55,8 +57,8 @@ internal static class LeaderChecks
             FindingCodes.LeaderPingsLate,
             $"Pings of leader {name} are late",
             $"Half of the latest pings between {name} and a quorum took {Units.LatencyInSentence(report.RoundTrip)} or longer. "
-                + $"For {near.NameOrId()} that figure is {Units.LatencyInSentence(report.NearRoundTrip)}. "
-                + "The cause is not known. Late pings alone move no leader, because load would delay the next one too.",
-            $"Look on the Metrics page at the processor and the traffic of {name}, and check its network.");
+                + $"For {near.NameOrId()} that figure is {Units.LatencyInSentence(report.NearRoundTrip)}. The cause is not known. "
+                + "Late pings alone do not trigger a handover, because load would delay the next leader too.",
+            $"Check the CPU usage and the traffic of {name} on the Metrics page, and check its network.");
     }
 }

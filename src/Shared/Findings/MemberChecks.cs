@@ -30,9 +30,10 @@ internal static class MemberChecks
                 FindingLevel.Error,
                 FindingCodes.NoLeader,
                 "No leader: writes wait",
-                "Enough members answer, but none of them leads.",
-                "An election takes a few seconds. If it does not end, read the other findings, "
-                + "because a member that has stopped serving does not vote. The page Cluster shows which members refuse to vote, and why.");
+                "Enough members respond, but none of them is the leader.",
+                "An election takes a few seconds. If it does not finish, read the other findings, "
+                    + "because a member that has stopped serving does not vote. "
+                    + "The Cluster page shows which members refuse to vote, and why.");
         }
         else
         {
@@ -91,12 +92,12 @@ internal static class MemberChecks
 
         if (seen.Followers.Count(member => !member.IsLearner) > quorum)
         {
-            return "The others are a quorum.";
+            return "The others form a quorum.";
         }
 
         MemberView[] apart = [.. seen.View.Members.Except(seen.Followers).Where(member => member is { Reachable: true, IsLearner: false })];
         return apart.Length == 0
-            ? "The others are a quorum, but if one more voting member fails, writes stop."
+            ? "The others form a quorum, but if one more voting member fails, writes stop."
             : $"Just enough voting members follow the leader, since {ClusterFindings.NamesOf(apart)} {(apart.Length == 1 ? "is" : "are")} "
                 + "not seen to follow it. If one more fails, writes may stop.";
     }

@@ -8,7 +8,7 @@ internal sealed class MissingMemberSteps
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(2);
 
     /// <summary>A member can end at damage before it has told another member.</summary>
-    private const string IfDamaged = "If the log of a stopped member ends with damaged data, take the steps that it has.";
+    private const string IfDamaged = "If the last log lines of a stopped member report damaged data, follow the steps in that log.";
 
     private readonly ClusterView _view;
     private readonly List<string> _stepsForRunning = [];
@@ -48,12 +48,14 @@ internal sealed class MissingMemberSteps
         // With --join, a damaged member must start to be replaced.
         if (_silent is [{ Storage.Damage.Length: > 0, ClusterSize: 0 } damaged])
         {
-            return $"{damaged.NameOrId()} has reported damaged data, which a start does not mend. The finding about that has the steps.";
+            return $"{damaged.NameOrId()} has reported damaged data, which a restart does not repair. "
+                + "Follow the steps in the finding about that damage.";
         }
 
         string start = AreAllPortsClosed
             ? $"{IfDamaged} Otherwise start the member again with its data. Nothing listens at its peer URL, or a firewall rejects this node."
-            : $"Check whether it runs. If it does, repair the network between it and this node. {IfDamaged} Otherwise start it with its data.";
+            : "Check whether the member is running. If it is, repair the network between it and this node. "
+                + $"{IfDamaged} Otherwise start it with its data.";
         string replacement = _view.FindServing()?.ClusterSize > 0
             ? "start it with an empty data directory, and --join replaces it"
             : "follow 'Replace a member' in docs/cluster.md";
@@ -71,12 +73,13 @@ internal sealed class MissingMemberSteps
 
         string names = ClusterFindings.NamesOf(_silent);
         string start = AreAllPortsClosed
-            ? $"Start {names}: nothing listens there, or a firewall rejects this node."
-            : $"Check on {names}: start what is stopped, and repair the network to what runs.";
+            ? $"Start {names}: nothing listens at the peer URLs, or a firewall rejects this node."
+            : $"Check {names}: start any member that is stopped, and repair the network to any that is running.";
         return HasRunningMembers
             ? $"{running} {start} {IfDamaged}"
-            : $"{start} {IfDamaged} Other members may still work without this node. Only if they are lost for good: {RecoverySteps.Doctor} "
-                + "finds the newest data, and prints the start with --force-new-cluster or the restore.";
+            : $"{start} {IfDamaged} The other members may still be serving without this node. "
+                + $"Only if they are permanently lost, run {RecoverySteps.Doctor}. "
+                + "It finds the newest data, and prints the steps for a start with --force-new-cluster or for a restore.";
     }
 
     /// <returns>Null unless a process of the member was seen to run.</returns>
@@ -85,7 +88,8 @@ internal sealed class MissingMemberSteps
         string name = missing.NameOrId();
         if (view.FindServing()?.Waiting.Any(process => process.IsDamaged && process.ReplacesMemberId == missing.MemberId) == true)
         {
-            return $"The process of {name} runs, but waits because its data is damaged. The finding about that says what follows.";
+            return $"The process of {name} is running, but is waiting because its data is damaged. "
+                + "See the finding about that damage for the next step.";
         }
 
         if (OwnLinkTo(view, missing) is { Rejection: { Length: > 0 } rejection })
@@ -98,12 +102,14 @@ internal sealed class MissingMemberSteps
             // A process that has only just stopped answering sends no pings either. One that has only just connected was not asked yet.
             LinkView link = OwnLinkTo(view, missing)!;
             bool doPingsPass = link.LastHeard - missing.ObservedAt > MaxSilence && link.LastHeard - link.Since > MaxSilence;
-            return $"{name} runs and is connected to this node, but does not report its state. Check its disk, its processor and its log."
-                + (doPingsPass ? " Its small messages arrive, and a report is larger, so check the MTU of the network too." : "");
+            return $"{name} is running and connected to this node, but does not report its state. "
+                + "Check its disk, its CPU usage and its log."
+                + (doPingsPass ? " Its small messages arrive but its larger state reports do not, "
+                    + "so also check the MTU of the network." : "");
         }
 
         return view.Members.FirstOrDefault(other => other.MemberId != view.ServingMemberId && IsInContact(other, missing)) is { } witness
-            ? $"{name} runs, since {witness.NameOrId()} reaches it. Repair the network between {name} and this node."
+            ? $"{name} is running, since {witness.NameOrId()} reaches it. Repair the network between {name} and this node."
             : null;
     }
 

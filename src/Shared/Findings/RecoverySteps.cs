@@ -73,7 +73,7 @@ public static class RecoverySteps
 
     /// <summary>For a member that has seen that copies of the data may differ.</summary>
     public const string AskDoctor =
-        $"Delete no data, and remove no member yet. {Doctor} reads all data sets, and prints the steps.";
+        $"Do not delete any data or remove any member yet. Run {Doctor}, which compares all data sets and prints a recovery plan.";
 
     /// <summary>For a member with damaged data, as the end of a sentence.</summary>
     public const string MendDamage = "follow 'Data is damaged' in docs/troubleshooting.md";
@@ -85,11 +85,11 @@ public static class RecoverySteps
     public const string LogFilePrefix = "raft.";
 
     /// <summary>A member with a configuration file ignores all flags.</summary>
-    private const string InFile = "If it has a configuration file, flags have no effect, so";
+    private const string InFile = "If it uses a configuration file, flags have no effect, so";
 
     /// <summary>How to empty a data directory and keep its data, as a part of a sentence.</summary>
     public static string MoveData(string dataDirectory = "its data directory") =>
-        $"move the folder 'member' out of {dataDirectory} (and the files out of its --wal-dir, if it has one)";
+        $"move the 'member' folder out of {dataDirectory} (and the files out of its --wal-dir, if it has one)";
 
     /// <summary>Each step begins a line.</summary>
     public static string Numbered(params IEnumerable<RecoveryStep> steps) =>
@@ -99,10 +99,11 @@ public static class RecoverySteps
         new(StepKind.Stop, NamesOf(members), $"Stop {ListOf(members)}");
 
     public static RecoveryStep StopAll(IReadOnlyList<KnownMember> members) =>
-        new(StepKind.Stop, NamesOf(members), "Stop the clients and all members, also those that cannot be reached from here");
+        new(StepKind.Stop, NamesOf(members),
+            "Stop the clients and all members, including members that cannot be reached from this machine");
 
     public static RecoveryStep Start(params IReadOnlyList<KnownMember> members) =>
-        new(StepKind.Start, NamesOf(members), $"Start {ListOf(members)} as before");
+        new(StepKind.Start, NamesOf(members), $"Start {ListOf(members)} with the usual flags");
 
     /// <param name="label">Says in the name of the folder why the data is kept.</param>
     /// <param name="takenPaths">Folders that exist. <c>mv</c> would move the data into such a folder.</param>
@@ -123,13 +124,13 @@ public static class RecoverySteps
 
         if (SeparateLogOf(member) is { } log)
         {
-            string withLog = $"Set the data of {member.Name} aside, with the WAL in its --wal-dir";
+            string withLog = $"Set the data of {member.Name} aside, including the WAL in its --wal-dir";
             string command = MoveUnlessTaken("\"$2\"", $"mv \"$1\" \"$2\" && mv \"$3\"/{LogFilePrefix}* \"$2\"", data, kept, log);
             return new(StepKind.SetAside, [member.Name], withLog, command);
         }
 
         string text = member.LogDirectory is null
-            ? $"Empty {member.Name}. Move the files out of its --wal-dir, if it has one. Then set its data aside"
+            ? $"If {member.Name} has a --wal-dir, move the files out of that directory. Then set its data aside"
             : $"Set the data of {member.Name} aside";
         return new(StepKind.SetAside, [member.Name], text, CommandText.Of("mv", data, kept));
     }
@@ -138,8 +139,8 @@ public static class RecoverySteps
     /// <param name="name">Null for all members.</param>
     public static RecoveryStep SetAsideByHand(string? name)
     {
-        const string How = $"rename the folder 'member' in its data directory to a new name that begins with member.{KeptLabel}. "
-            + $"If it has a --wal-dir, move the files {LogFilePrefix}* from there into that folder";
+        const string How = $"rename the 'member' folder in its data directory to an unused name that begins with member.{KeptLabel}. "
+            + $"If it has a --wal-dir, move the {LogFilePrefix}* files from there into that folder";
         return name is null ? new(StepKind.SetAside, [], $"For each member, {How}") : new(StepKind.SetAside, [name], $"If {name} still has data, {How}");
     }
 
@@ -150,7 +151,8 @@ public static class RecoverySteps
         string command = SeparateLogOf(member) is { } log
             ? MoveUnlessTaken($"\"$2\" \"$3\"/{LogFilePrefix}*", $"mv \"$1\"/{LogFilePrefix}* \"$3\" && mv \"$1\" \"$2\"", folder, data, log)
             : MoveUnlessTaken("\"$2\"", "mv \"$1\" \"$2\"", folder, data);
-        return new(StepKind.PutBack, [member.Name], $"Put the kept data of {member.Name} back, and go on only if that succeeds", command);
+        return new(StepKind.PutBack, [member.Name],
+            $"Move the data of {member.Name} that was set aside back into its data directory, and continue only if this succeeds", command);
     }
 
     /// <param name="source">The arguments of <c>snapshot restore</c> that select the backup. Members of all releases send this form.</param>
@@ -162,9 +164,10 @@ public static class RecoverySteps
         string command = at < 0
             ? $"webetcd snapshot status {source}"
             : $"webetcd snapshot list {string.Join(' ', [.. words[..at], "--check", "latest", .. words.Skip(at + 2)])}";
-        const string Text = "Check the backup, because its files were not all read. If the check fails, take no other step, "
-            + "and repeat doctor with the same place, key and S3 settings in its --backup flags. "
-            + "If this step comes again, also stop the members, and name their directories with --data-dir";
+        const string Text = "Verify the backup, because not all of its files were read. "
+            + "If the verification fails, do not take the other steps. Repeat doctor with the same backup location, "
+            + "key and S3 settings in its --backup flags. If the new plan begins with this step again, also stop the members, "
+            + "and pass their data directories as --data-dir";
         return new(StepKind.CheckBackup, [], Text, command);
     }
 
@@ -172,13 +175,14 @@ public static class RecoverySteps
     public static RecoveryStep SaveKeys(string name, IReadOnlyList<string> etcdctl)
     {
         string read = Etcdctl(etcdctl, "--command-timeout=10m", "get", "", "--prefix", "--consistency=s", "-w", "json");
-        return new(StepKind.SaveCopy, [name], $"Save the keys of {name}, on another disk than its own", $"{read} > {CommandText.Of($"{name}-keys.json")}");
+        return new(StepKind.SaveCopy, [name],
+            $"Save the keys of {name} to a disk other than its own", $"{read} > {CommandText.Of($"{name}-keys.json")}");
     }
 
     /// <summary>Like <see cref="SaveKeys"/>, for a cluster with authentication.</summary>
     /// <param name="address">A client URL of the member.</param>
     public static RecoveryStep ExportKeys(string name, string address) => new(
-        StepKind.SaveCopy, [name], $"Sign in as root to the dashboard of {name} at {address}, and export the top folder of the page Keys");
+        StepKind.SaveCopy, [name], $"Sign in as root to the dashboard of {name} at {address}, and export the top folder on the Keys page");
 
     public static RecoveryStep Remove(KnownMember member, IReadOnlyList<string> etcdctl) => member.Id == 0
         ? new(
@@ -189,7 +193,7 @@ public static class RecoverySteps
         : new(StepKind.Remove, [member.Name], $"Remove {member.Name}", Etcdctl(etcdctl, "member", "remove", IdOf(member)));
 
     public static RecoveryStep Disarm(IReadOnlyList<string> etcdctl) =>
-        new(StepKind.Disarm, [], "End the alarm", Etcdctl(etcdctl, "alarm", "disarm"));
+        new(StepKind.Disarm, [], "Disarm the alarm", Etcdctl(etcdctl, "alarm", "disarm"));
 
     /// <summary>
     /// Makes an empty process a member without --join. It begins as a learner, so that a failed start cannot cost the quorum.
@@ -211,20 +215,21 @@ public static class RecoverySteps
     public static IEnumerable<RecoveryStep> AfterAdd(KnownMember member, IReadOnlyList<string> etcdctl, Addition? added = null)
     {
         string name = member.Name;
-        string start = $"Start {name} with --initial-cluster-state existing, and the --initial-cluster that was printed. "
-            + $"{InFile} set initial-cluster-state and initial-cluster there";
+        string start = $"Start {name} with --initial-cluster-state existing and the --initial-cluster value that the previous step "
+            + $"printed. {InFile} set initial-cluster-state and initial-cluster in that file";
         yield return added is null ? new(StepKind.Start, [name], start) : StartAdded(member, added);
         if (!member.IsLearner && added is not { IsVoter: true })
         {
             string promote = Etcdctl(etcdctl, "member", "promote", added is null ? "NEW_ID" : IdOf(member));
-            string how = added is null ? "with the ID that was printed" : "on its card, or with this command";
+            string how = added is null ? "with the member ID that 'member add' printed" : "on its card, or with this command";
             yield return new(StepKind.Promote, [name], $"When {name} has caught up, promote it {how}", promote);
         }
 
         if (added is { OthersJoin: true })
         {
-            string text = $"Restart the members one at a time with --cluster-size {added.Others.Count + 1}, and with all peer URLs in --join. "
-                + $"Give these two flags to {name} too, in place of --initial-cluster. Where a member has a configuration file, set them there";
+            string text = $"Restart the members one at a time with --cluster-size {added.Others.Count + 1}, "
+                + $"and with all peer URLs in --join. Give {name} these two flags too, instead of --initial-cluster. "
+                + "If a member uses a configuration file, set them in that file";
             yield return new(StepKind.Start, NamesOf([.. added.Others, member]), text);
         }
     }
@@ -246,12 +251,12 @@ public static class RecoverySteps
         RecoveryStep start = Start(members);
         if (joins == true)
         {
-            return [start with { Text = $"{start.Text}; --join does the rest" }];
+            return [start with { Text = $"{start.Text}; --join then restores the membership automatically" }];
         }
 
         // A cluster takes one learner by default, so those that stay learners come last.
         IEnumerable<RecoveryStep> byHand = members.OrderBy(member => member.IsLearner).SelectMany(member => Add(member, etcdctl));
-        string ifJoins = $"Only if the members run with --join, start {ListOf(members)} as before, and skip the remaining steps";
+        string ifJoins = $"Only if the members run with --join, start {ListOf(members)} with the usual flags, and skip the remaining steps";
         return joins == false ? byHand : byHand.Prepend(start with { Text = ifJoins });
     }
 
@@ -260,17 +265,19 @@ public static class RecoverySteps
     {
         string name = member.Name;
         yield return new(
-            StepKind.SaveCopy, [name], $"Copy the data directory of {name}, {member.DataDirectory}, to a safe place with 'cp -rL'");
+            StepKind.SaveCopy, [name], $"Copy the data directory of {name}, {member.DataDirectory}, to a safe location with 'cp -rL'");
         if (hasFlag)
         {
-            string text = $"Start {name} without --force-new-cluster and stop it, because two starts in a row do not apply that flag. "
-                + "If it has a configuration file, take force-new-cluster out there";
+            string text = $"Start {name} without --force-new-cluster, and stop it again. "
+                + "Its last start had that flag, and a member ignores the flag on consecutive starts. "
+                + "If it uses a configuration file, remove force-new-cluster from that file";
             yield return new(StepKind.DropForceFlag, [name], text);
         }
 
         string flags = CommandText.Of("--name", name, "--data-dir", member.DataDirectory, "--force-new-cluster");
-        string force = $"Start {name} once as a new cluster. {InFile} add the line 'force-new-cluster: true' there for this one start. "
-            + "Otherwise start it like this, with its usual flags for the dots";
+        string force = $"Start {name} once as a new single-member cluster. "
+            + $"{InFile} add the line 'force-new-cluster: true' to that file for this start only. "
+            + "Otherwise run this command, and replace the dots with the member's usual flags";
         yield return new(StepKind.Force, [name], force, $"webetcd ... {flags}");
     }
 
@@ -278,9 +285,11 @@ public static class RecoverySteps
     /// <param name="members">The members to restore, first the one that <paramref name="arguments"/> describe.</param>
     public static IEnumerable<RecoveryStep> Restore(string arguments, IReadOnlyList<KnownMember> members)
     {
-        string text = members.Count == 1 ? "Restore" : "Restore the first member, and then the others with the commands that this prints";
+        string text = members.Count == 1
+            ? "Restore"
+            : "Restore the first member, and then the others with the commands that the restore prints";
         yield return new(StepKind.Restore, NamesOf(members), text, $"webetcd snapshot restore {arguments}");
-        yield return members.Count == 1 ? Start(members) : Start(members) with { Text = "Start the members as before" };
+        yield return members.Count == 1 ? Start(members) : Start(members) with { Text = "Start the members with their usual flags" };
     }
 
     /// <summary>Like <see cref="Restore"/>, where no member has described itself.</summary>
@@ -288,7 +297,7 @@ public static class RecoverySteps
     public static IEnumerable<RecoveryStep> RestoreUnknown(string source, IReadOnlyList<KnownMember> members)
     {
         const string Target = "--data-dir DIRECTORY --name NAME --initial-advertise-peer-urls URL --initial-cluster NAME=URL,...";
-        const string Hint = "If the member has a configuration file, give --config-file FILE in place of the last four flags. "
+        const string Hint = "If the member uses a configuration file, pass --config-file FILE instead of the last four flags. "
             + "Otherwise add its --wal-dir, if it has one";
         return Restore($"{source} {Target}", members).Select(step => step.Kind == StepKind.Restore ? step with { Text = $"{step.Text}. {Hint}" } : step);
     }
@@ -302,10 +311,11 @@ public static class RecoverySteps
             $"--initial-advertise-peer-urls={string.Join(',', member.PeerUrls)}",
             $"--initial-cluster={string.Join(',', cluster)}",
             "--initial-cluster-state=existing");
-        string text = $"Start {member.Name} like this. For the dots, give the usual flags of the other members, such as those for TLS"
+        string text =
+            $"Start {member.Name} with this command. Replace the dots with the usual flags of the other members, such as those for TLS"
             + (added.OthersJoin ? ", but neither --join nor --cluster-size. " : ". ")
             + "Use its own addresses in --advertise-client-urls and in the --listen flags, and an empty data directory. "
-            + $"{InFile} set all of them there";
+            + $"{InFile} set all of these values in that file";
         return new(StepKind.Start, [member.Name], text, $"webetcd ... {flags}");
     }
 

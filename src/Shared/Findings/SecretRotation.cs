@@ -7,7 +7,7 @@ namespace WebEtcd.Shared.Findings;
 public sealed record SecretRotation(RotationState State, string Title, string Cause, string NextStep, string? Command = null)
 {
     private const string Copy = "and copy secret.pem to all members.";
-    private const string Afterwards = "clients need the new ca.pem, and key stores and browsers must drop the old authority.";
+    private const string Afterwards = "clients need the new ca.pem, and the old CA must be removed from key stores and browsers.";
 
     /// <summary>A step is offered only when every member has reported the step before it.</summary>
     public static SecretRotation Of(IReadOnlyList<MemberView> members)
@@ -25,8 +25,9 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 RotationState.Settled,
                 "All members have the same secret file",
                 "Each member issues and renews its own certificates."
-                    + (members[0].Secret.Generations[0].Number > 1 ? $" The members cannot check the end of the last rotation: {Afterwards}" : ""),
-                $"Rotate the secret before it ends, and when a copy of it is in the wrong hands. To begin, run this command {Copy}",
+                    + (members[0].Secret.Generations[0].Number > 1 ? " The members cannot verify the final part of the last rotation: "
+                        + $"{Afterwards}" : ""),
+                $"Rotate the secret before it expires, and whenever a copy of it may have leaked. To begin, run this command {Copy}",
                 "webetcd tls rotate trust DIR");
     }
 
@@ -60,7 +61,7 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
             return new SecretRotation(
                 RotationState.Conflicting,
                 "The members have different secret files",
-                $"Generation {split.Key} was made more than once. One is on {string.Join(", and another on ", sides)}.",
+                $"Generation {split.Key} was created more than once. One is on {string.Join(", and another on ", sides)}.",
                 "Choose one secret.pem, and copy it to all members. Run each step of a rotation on one copy only.");
         }
 
@@ -70,7 +71,8 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 RotationState.FileMissing,
                 "Not all members have the secret file",
                 $"--tls-secret-file is missing on {ClusterFindings.NamesOf(reachable.Except(holders))}.",
-                "Add the flag and restart, one member at a time. Leave the URLs and the other flags of TLS as they are until all members have it.");
+                "Add the flag and restart, one member at a time. Leave the URLs and the other TLS flags as they are until "
+                    + "all members have it.");
         }
 
         MemberView? furthest = holders.MaxBy(ProgressOf);
@@ -94,9 +96,10 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
         return sides.Length < 2 ? null : new SecretRotation(
             RotationState.WithdrawalMissing,
             "A member still accepts a withdrawn certificate",
-            $"The members have different withdrawals from the secret file: {string.Join("; ", sides)}.",
-            (earlier.Length > 0 ? $"Upgrade {ClusterFindings.NamesOf(earlier)}, because earlier releases ignore withdrawals. " : "")
-                + "Copy the secret.pem in which 'webetcd tls list' shows all withdrawals to all members. No restart is needed for that.");
+            $"The members' secret files have different revocations: {string.Join("; ", sides)}.",
+            (earlier.Length > 0 ? $"Upgrade {ClusterFindings.NamesOf(earlier)}, because earlier releases ignore revocations. " : "")
+                + "Find the secret.pem for which 'webetcd tls list' shows all revocations, and copy it to all members. "
+                + "No restart is needed for that.");
     }
 
     private static SecretRotation? FindUnchecked(MemberView[] missing) => missing.Length == 0 ? null : new SecretRotation(
@@ -119,7 +122,7 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 RotationState.ReadyToSwitch,
                 "Rotation of the secret: step 1 of 3 is done",
                 $"All members trust generation {other}, and still sign with generation {signing}.",
-                "Give all clients the new ca.pem, and restart those that read it only at their start, as kube-apiserver does. "
+                "Give all clients the new ca.pem, and restart those that read it only at startup, as kube-apiserver does. "
                     + $"Java's key stores need ca-{other}.pem, and browsers browser-{other}.pem, beside the old one. "
                     + $"Otherwise they reject the members when they connect again. Then run the next step {Copy}",
                 "webetcd tls rotate switch DIR"),
@@ -128,8 +131,8 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
                 "Rotation of the secret: old certificates are in use",
                 $"All members sign with generation {signing}, but connections with certificates of generation {other} are open: "
                     + $"{string.Join(", ", connected.Select(member => $"{member.Secret.OldConnections} on {member.NameOrId()}"))}.",
-                "Issue new certificates with 'webetcd tls client', and restart their clients. Members need nothing. "
-                    + $"The last step closes the connections that are left: run it {Copy} After it, {Afterwards}",
+                "Issue new certificates with 'webetcd tls client', and restart their clients. Members need no action. "
+                    + $"The last step closes the remaining connections: run it {Copy} After it, {Afterwards}",
                 Finish),
             SecretStage.Switched => new SecretRotation(
                 RotationState.ReadyToFinish,

@@ -30,10 +30,11 @@ internal static class SnapshotChecks
     private static Finding Of(string leader, string name, LinkView link)
     {
         (string cause, string step) = link.SnapshotFailure.Length > 0
-            ? ($"The last one has failed: {link.SnapshotFailure.TrimEnd('.')}.", $"Read the log of {name}, and check its disk space and memory limit.")
+            ? ($"The last one failed: {link.SnapshotFailure.TrimEnd('.')}.",
+                $"Read the log of {name}, and check its disk space and memory limit.")
             : ("A member gets a snapshot when it needs entries that the leader has dropped.",
                 $"Slow down the writes until {name} has caught up. Or let the leader keep more entries: raise --snapshot-catchup-entries, "
-                + $"and its memory limit if it has one. Check also the disk of {name} and the network.");
+                    + $"and its memory limit if it has one. Also check the disk of {name} and the network.");
         return new Finding(
             FindingLevel.Warning,
             FindingCodes.SnapshotsRepeat,

@@ -30,7 +30,7 @@ internal static class StorageChecks
                 "CORRUPT" when names.Length == 0 => finding with
                 {
                     Title = "An old alarm is left: writes are refused",
-                    Cause = "The alarm CORRUPT names no present member. It stays when its member is removed.",
+                    Cause = "The CORRUPT alarm does not name any current member. An alarm stays active when its member is removed.",
                     NextStep = RecoverySteps.Disarm([]).ToString(),
                 },
                 _ => finding,
@@ -87,7 +87,8 @@ internal static class StorageChecks
         FindingLevel.Warning,
         FindingCodes.DiskNearlyFull,
         $"The disk of {member.NameOrId()} is nearly full",
-        string.Create(CultureInfo.InvariantCulture, $"{member.Storage.DiskFreeBytes >> 20} MiB are free where its data is. When the disk is full, writes are refused."),
+        string.Create(CultureInfo.InvariantCulture, $"{member.Storage.DiskFreeBytes >> 20} MiB are free on the disk that holds its data. "
+            + $"When the disk is full, writes are refused."),
         "Free space on that disk, or stop the member and move its data directory to a larger disk.")
     {
         Subject = member.NameOrId(),

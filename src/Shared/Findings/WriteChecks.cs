@@ -70,8 +70,8 @@ internal static class WriteChecks
     private static string EffectOfSlowDisk(MemberView member) => member switch
     {
         _ when !RunsAheadOfDisk(member) => "The clients of this member wait for it.",
-        { IsLearner: true } => "Writes are committed without this disk, because a learner is in no quorum.",
-        _ => "Writes are committed without this disk as long as the other members are a quorum.",
+        { IsLearner: true } => "Writes are committed without this disk, because a learner does not count toward the quorum.",
+        _ => "Writes are committed without this disk as long as the other members form a quorum.",
     };
 
     /// <summary>Returns the members whose disks delay writes: a leader that waits for its own, or the slow voters if the others are no quorum.</summary>
@@ -138,9 +138,9 @@ internal static class WriteChecks
             FindingLevel.Warning,
             FindingCodes.WriteFlood,
             "Clients write more than the cluster can store at once",
-            $"In the last seconds, about {waiting} writes at a time waited at {ClusterFindings.NamesOf(flooded)}. "
-                + "Clients take turns, so those that write little are hardly delayed.",
-            "Let the busiest client write less, or limit the writes of its folder on the Busiest page.")
+            $"In the last few seconds, about {waiting} writes at a time were waiting at {ClusterFindings.NamesOf(flooded)}. "
+                + "Clients are served in turn, so those that write little are hardly delayed.",
+            "Reduce the write rate of the busiest client, or limit the writes of its folder on the Busiest page.")
         {
             Blames = Blame.Writers,
         };
@@ -149,7 +149,7 @@ internal static class WriteChecks
     private static Finding SlowLeaderDisk(ClusterView view, MemberView leader, string writes)
     {
         MemberView? successor = FindSuccessor(view, leader);
-        string effect = leader.Raft.IsHeldByDisk ? "The disk is so far behind that writes wait for it." : "Each write waits for one.";
+        string effect = leader.Raft.IsHeldByDisk ? "The disk is so far behind that writes wait for it." : "Each write waits for a sync.";
         string disk = $"the data directory of {leader.NameOrId()} {FasterDisk}";
         return new Finding(
             FindingLevel.Warning,
@@ -168,14 +168,14 @@ internal static class WriteChecks
         string network = roundTrips.Length > 0 ? $" Round trips from leader {leader.NameOrId()} to the others: {string.Join(", ", roundTrips)}." : "";
         MemberView[] unrated = [.. view.Members.Where(member => !member.IsLearner && !DiskSpeed.IsKnown(member))];
         string cause = unrated.Length == 0
-            ? "No slow disk explains it, but in the last ten seconds writes took long."
-            : $"In the last ten seconds writes took long. The speed of the disk is not known for {ClusterFindings.NamesOf(unrated)}.";
+            ? "Writes had high latency in the last ten seconds, and no slow disk explains it."
+            : $"Writes had high latency in the last ten seconds. The disk latency of {ClusterFindings.NamesOf(unrated)} is not known.";
         return new Finding(
             FindingLevel.Warning,
             FindingCodes.WritesSlow,
             "Writes are slow",
             $"{cause}{writes}{network}",
-            "Look on the Metrics page for a member whose processor is busy, and check the network between the members.")
+            "Look for a member with high CPU usage on the Metrics page, and check the network between the members.")
         {
             Blames = Blame.Writers,
         };

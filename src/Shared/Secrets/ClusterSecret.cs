@@ -191,7 +191,7 @@ internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations
     private static SecretGeneration ToGeneration(Authority[] authorities) =>
         authorities is [{ Name.Kind: AuthorityKind.Members } members, { Name.Kind: AuthorityKind.Clients } clients]
             ? new SecretGeneration(members, clients)
-            : throw new CryptographicException("a generation needs one authority for members and one for clients; copy the whole file");
+            : throw new CryptographicException("a generation needs one CA for members and one for clients; copy the whole file");
 }
 
 /// <summary>Two authorities that are made and ended together.</summary>

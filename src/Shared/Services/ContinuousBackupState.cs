@@ -78,16 +78,16 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
             $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
-        { UnsavedTime.Ticks: 0, Problem: not null } => "All changes were saved, but the place cannot be checked now.",
+        { UnsavedTime.Ticks: 0, Problem: not null } => "All changes were saved, but the backup location cannot be checked now.",
         { UnsavedTime.Ticks: 0, UncheckedFiles: > 0 } => "All changes are saved, but not all of their files have been checked yet.",
         { UnsavedTime.Ticks: 0, IsWithoutLeader: true } => "This member's changes are saved. It has no leader, so others may have later ones.",
-        { UnsavedTime.Ticks: 0, HasLostWrites: true } => "The changes that it has are saved too.",
+        { UnsavedTime.Ticks: 0, HasLostWrites: true } => "The changes that this cluster has are saved too.",
         { UnsavedTime.Ticks: 0 } when UnseenTime > MaxUnseenTime =>
-            $"All changes were saved. The place was last checked {Units.AgeInSentence(UnseenTime)} ago.",
+            $"All changes were saved. The backup location was last checked {Units.AgeInSentence(UnseenTime)} ago.",
         { UnsavedTime.Ticks: 0 } => "A disaster would lose nothing now.",
         { IsWithoutLeader: true } and ({ CoveredFrom: null } or { Problem: not null }) =>
             "This member has no leader, and does not know what a disaster would lose.",
-        { CoveredFrom: null } => "This member knows of no full backup that the changes continue, so a disaster may lose all of them.",
+        { CoveredFrom: null } => "This member knows of no full backup that the saved changes build on, so a disaster may lose all of them.",
         _ => string.Create(
             CultureInfo.InvariantCulture,
             $"A disaster would lose the changes of the last {Math.Ceiling(UnsavedTime.TotalSeconds)} s now ({UnsavedRevisions} {RevisionsWord})."),

@@ -100,7 +100,8 @@ public static class LimitErrors
     {
         Detail = string.Create(
             CultureInfo.InvariantCulture,
-            $"The folder {NameOf(limit)} is limited to {limit.MaxWritesPerSecond} writes a second. Write less often, or raise its limit."),
+            $"The folder {NameOf(limit)} is limited to {limit.MaxWritesPerSecond} writes per second. "
+                + $"Write less often, or raise its limit."),
     };
 
     private static string NameOf(LimitRow limit) => Encoding.UTF8.GetString((limit?.Folder ?? ByteString.Empty).Span);

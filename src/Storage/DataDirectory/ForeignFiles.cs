@@ -48,8 +48,8 @@ public static class ForeignFiles
         {
             string member = Path.Combine(parent, DirectoryLayout.MemberName);
             throw new StorageException(
-                $"has no data, but {member} has. If that data is meant for this member, move the folder 'member' into this directory. "
-                + "If it is obsolete, rename it. If another server uses it, choose a data directory elsewhere",
+                $"has no data, but {member} has. If that data is meant for this member, move the 'member' folder into this directory. "
+                    + "If it is obsolete, rename it. If another server uses it, choose a data directory elsewhere",
                 root);
         }
     }
@@ -84,7 +84,8 @@ public static class ForeignFiles
         if (disk.DirectoryExists(Path.Combine(layout.Root, RestoreName)))
         {
             throw new StorageException(
-                $"a restore into this directory is running, or was interrupted. Run it again, or delete the folder '{RestoreName}' to start empty",
+                "a restore into this directory is running, or was interrupted. "
+                    + $"Run it again, or delete the '{RestoreName}' folder to start empty",
                 layout.Root);
         }
 
@@ -94,7 +95,8 @@ public static class ForeignFiles
         }
         else
         {
-            ThrowIfUnknownFile(disk, layout.Root, IsUsual, "Choose an empty directory, or create the folder 'member' in this one to use it anyway");
+            ThrowIfUnknownFile(disk, layout.Root, IsUsual,
+                "Choose an empty directory, or create a 'member' folder in this one to use it anyway");
         }
     }
 
@@ -125,16 +127,19 @@ public static class ForeignFiles
         string reason = (hasOwnData, hasOwnLog: !hasLogOfEtcd && LogDirectory.HoldsLog(logFiles)) switch
         {
             (hasOwnData: false, _) =>
-                "holds the data of an etcd server, which is kept as it is. If etcd was stopped in order, make a new directory with "
-                + $"'webetcd snapshot restore {Path.Combine(snap, "db")} --skip-hash-check --data-dir <new>', from the same file for all members. "
-                + "After a crash that file may lack the last writes: then run etcd on it, and restore a backup of 'etcdctl snapshot save'",
+                "holds the data of an etcd server, which is kept as it is. "
+                    + $"If etcd was shut down cleanly, create a new directory with 'webetcd snapshot restore {Path.Combine(snap, "db")} "
+                    + "--skip-hash-check --data-dir <new>', from the same file for all members. "
+                    + "After a crash that file may lack the last writes: then run etcd on it, "
+                    + "and restore a backup taken with 'etcdctl snapshot save'",
             (_, hasOwnLog: true) =>
                 "etcd was started on this data directory of WebEtcd. WebEtcd's log and store are still there: "
                 + $"stop etcd, move {snap} out of the directory, and start again",
             _ =>
-                "etcd was started on this data directory of WebEtcd, and has replaced its log. etcd began with an empty store, so a backup "
-                + "of it has none of WebEtcd's keys. If the other members are well, follow 'Replace a member' in docs/cluster.md. "
-                + "Otherwise restore an earlier backup with 'webetcd snapshot restore'",
+                "etcd was started on this data directory of WebEtcd, and has replaced its log. "
+                    + "etcd began with an empty store, so a backup of it has none of WebEtcd's keys. "
+                    + "If the other members are healthy, follow 'Replace a member' in docs/cluster.md. "
+                    + "Otherwise restore an earlier backup with 'webetcd snapshot restore'",
         };
         throw new StorageException(reason, layout.Root);
     }

@@ -50,7 +50,7 @@ public static class RemovedData
 
     /// <summary>Like <see cref="SetAside"/>, for a member that was never written to. This folder does not keep the process from founding a cluster.</summary>
     public static string SetUnusedAside(IDisk disk, string dataDirectory, ulong memberId) =>
-        Rename(disk, dataDirectory, memberId, UnusedSuffix, "gives way to the configured cluster");
+        Rename(disk, dataDirectory, memberId, UnusedSuffix, "must be set aside to join the configured cluster");
 
     internal static bool IsOfRemovedMember(string name) => name.StartsWith(DirectoryLayout.MemberName + Suffix, StringComparison.Ordinal);
 

@@ -20,7 +20,7 @@ namespace WebEtcd.Storage.Revisions;
 /// <param name="onlyForOutline">Do not read on if the file is not worth an outline.</param>
 internal sealed class RecordChecker(OutlineBuilder? outline = null, Action? throwIfStopped = null, bool onlyForOutline = false) : ILogRecordVisitor
 {
-    internal const string OnlyZeros = "a record is lost: its place holds only zeros";
+    internal const string OnlyZeros = "a record is lost: only zeros are stored at its position";
 
     private readonly List<UncheckedRecord> _parted = [];
 

@@ -16,7 +16,7 @@ public sealed class SlowWritesTests
         Finding finding = Assert.Single(ClusterFindings.Of(view));
         Assert.Equal((FindingLevel.Warning, "The disk of leader infra0 slows all writes"), (finding.Level, finding.Title));
         Assert.Equal(
-            "Half of its latest disk syncs took 505 ms or longer. Each write waits for one. Half of the writes that infra0 received took 983 ms or longer.",
+            "Half of its latest disk syncs took 505 ms or longer. Each write waits for a sync. Half of the writes that infra0 received took 983 ms or longer.",
             finding.Cause);
         Assert.StartsWith("Make infra2 the leader: its disk is fast.", finding.NextStep, StringComparison.Ordinal);
         Assert.Equal(new LeaderMove(3, "infra2", "etcdctl --endpoints=http://127.0.0.1:2379 move-leader 3"), finding.LeaderMove);
@@ -59,7 +59,8 @@ public sealed class SlowWritesTests
 
         Finding alone = Assert.Single(ClusterFindings.Of(Ahead(3)));
         Assert.Equal("The disk of infra0 is slow", alone.Title);
-        Assert.EndsWith("Writes are committed without this disk as long as the other members are a quorum.", alone.Cause, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "Writes are committed without this disk as long as the other members form a quorum.", alone.Cause, StringComparison.Ordinal);
 
         Finding both = Assert.Single(ClusterFindings.Of(SlowDisk(Ahead(3), 2, 200)));
         Assert.Equal("The disks of infra0, infra1 slow all writes", both.Title);

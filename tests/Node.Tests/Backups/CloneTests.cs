@@ -80,7 +80,7 @@ public sealed partial class CloneTests : IDisposable
         string[] files = ChainFiles;
 
         await RunAsync(0, "list", Place, "--check=latest");
-        Assert.Contains("is of another timeline", await RunAsync(4, "list", Place, "--check=all"), StringComparison.Ordinal);
+        Assert.Contains("belongs to a different timeline", await RunAsync(4, "list", Place, "--check=all"), StringComparison.Ordinal);
 
         _time.Shift(TimeSpan.FromSeconds(2));
         await original.SettleAsync();
@@ -212,7 +212,7 @@ public sealed partial class CloneTests : IDisposable
 
     private static ChainFile Parse(string path) => ChainFile.Parse(Path.GetFileName(path))!;
 
-    [GeneratedRegex("The last state before this piece is --at ([0-9@]+)")]
+    [GeneratedRegex("The last state before this change file is --at ([0-9@]+)")]
     private static partial Regex LastGoodMoment();
 
     /// <summary>Returns the original at revision 2. It has not listed the place since the clone has written.</summary>

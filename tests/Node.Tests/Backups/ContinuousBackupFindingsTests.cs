@@ -27,6 +27,6 @@ public sealed class ContinuousBackupFindingsTests
         ContinuousBackupState state = WithoutBase with { IsWithoutLeader = true, Problem = "etcdserver: request timed out" };
         Finding finding = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch));
         Assert.EndsWith("does not know what a disaster would lose.", finding.Cause, StringComparison.Ordinal);
-        Assert.StartsWith("First get this member a leader.", finding.NextStep, StringComparison.Ordinal);
+        Assert.StartsWith("This member has no leader, so resolve that first.", finding.NextStep, StringComparison.Ordinal);
     }
 }

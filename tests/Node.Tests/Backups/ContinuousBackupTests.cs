@@ -99,8 +99,8 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await BackupConsole.RestoreAsync(ConsoleOptions.Parse([Place], _ => null), directory, remarks, progress, Cancellation);
 
         Assert.Contains("add --at latest", remarks.ToString(), StringComparison.Ordinal);
-        Assert.Contains("changes are left out", await RunAsync(0, "download", Place, PathOf("copy.db")), StringComparison.Ordinal);
-        Assert.Contains("changes are left out", await RunAsync(0, "status", Place), StringComparison.Ordinal);
+        Assert.Contains("changes are not included", await RunAsync(0, "download", Place, PathOf("copy.db")), StringComparison.Ordinal);
+        Assert.Contains("changes are not included", await RunAsync(0, "status", Place), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -324,7 +324,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         }
 
         File.Delete(piece);
-        Assert.Contains("a piece or their full backup is missing", await RefuseAsync("latest"), StringComparison.Ordinal);
+        Assert.Contains("a change file or their full backup is missing", await RefuseAsync("latest"), StringComparison.Ordinal);
         Assert.Equal(states[0], await RestoreAsync("2"));
 
         // The member notices the hole too.
@@ -342,7 +342,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Contains("not checked for damage within 0 s", hurried.Text, StringComparison.Ordinal);
 
         File.Copy(backups[0], backups[1], overwrite: true);
-        Assert.Contains("is not the full backup that the changes continue", await RefuseAsync("latest"), StringComparison.Ordinal);
+        Assert.Contains("is not the full backup that the change files build on", await RefuseAsync("latest"), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -375,7 +375,8 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
 
         string[] backups = Directory.GetFiles(Place, "*.db");
         Array.ForEach(backups, backup => File.WriteAllText(backup, "damaged"));
-        Assert.Contains("No moment of this continuous backup can be restored", await RunAsync(3, "list", Place), StringComparison.Ordinal);
+        Assert.Contains(
+            "No point in time of this continuous backup can be restored", await RunAsync(3, "list", Place), StringComparison.Ordinal);
         Array.ForEach(backups, File.Delete);
         Assert.False((await CheckAsync(staleListings: 1)).IsRestorable);
         Assert.False((await CheckAsync(staleListings: int.MaxValue)).IsRestorable);
@@ -536,7 +537,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await member.PutAsync("while the bucket is down");
         await member.StepAsync();
         Assert.Equal(1, member.Backup.State.UnsavedRevisions);
-        Assert.Contains("lack the permission", member.Backup.State.Problem, StringComparison.Ordinal);
+        Assert.Contains("lack the required permission", member.Backup.State.Problem, StringComparison.Ordinal);
         bucket.Server.Fault = _ => null;
         await member.SettleAsync();
         Assert.Equal(0, member.Backup.State.Gaps);

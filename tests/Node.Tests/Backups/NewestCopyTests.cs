@@ -62,7 +62,7 @@ public sealed class NewestCopyTests : IDisposable
 
         Assert.All(pieces, file => Assert.True(File.Exists(file), file));
         string text = await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place);
-        Assert.Contains("The timelines have branched", text, StringComparison.Ordinal);
+        Assert.Contains("The timelines have diverged", text, StringComparison.Ordinal);
         Assert.Contains($" with {PathOf("old")}.", text, StringComparison.Ordinal);
         Assert.Contains("webetcd snapshot restore", text, StringComparison.Ordinal);
         Assert.Contains("Choose one with --chain", await RunAsync(1, "restore", Place, "--at=latest", "--data-dir", PathOf("target")), StringComparison.Ordinal);
@@ -92,7 +92,7 @@ public sealed class NewestCopyTests : IDisposable
     {
         string text = await DoctorAsync("--data-dir", _root.FullName, "--backup-dir", Place);
         Assert.Contains("No data set could be read", text, StringComparison.Ordinal);
-        Assert.Contains("has no folder 'member'", text, StringComparison.Ordinal);
+        Assert.Contains("has no 'member' folder", text, StringComparison.Ordinal);
         Assert.Contains($"There is no backup in {Place}", text, StringComparison.Ordinal);
         Assert.Empty(_root.GetFileSystemInfos());
     }
@@ -132,20 +132,20 @@ public sealed class NewestCopyTests : IDisposable
         await TakeStepAsync(first, "Set the data");
         string kept = Assert.Single(KeptFolders.In(PathOf("old")));
         Assert.NotEmpty(Directory.GetFiles(hasWalDir ? kept : Path.Combine(kept, "wal"), "raft.*"));
-        Assert.Contains($"An earlier plan has kept {kept}", await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), StringComparison.Ordinal);
+        Assert.Contains($"An earlier recovery plan set data aside in {kept}", await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), StringComparison.Ordinal);
 
         string screen = await DoctorAsync("--data-dir", kept);
         Assert.Contains($" in {kept}: revision 2,", screen, StringComparison.Ordinal);
 
         DirectoryInfo other = Directory.CreateDirectory(Path.Combine(PathOf("old"), "member"));
-        await TakeStepAsync(screen, "Put the kept data", exitCode: 1);
+        await TakeStepAsync(screen, "Move the data of", exitCode: 1);
         if (hasWalDir)
         {
             await TakeStepAsync(first, "Set the data", exitCode: 1);
         }
 
         other.Delete();
-        await TakeStepAsync(screen, "Put the kept data");
+        await TakeStepAsync(screen, "Move the data of");
         Assert.Equal(before, HashOf("old"));
     }
 

@@ -121,10 +121,10 @@ public sealed class S3PlaceTests : IDisposable
     }
 
     [Theory]
-    [InlineData(403, "AccessDenied", "the keys lack the permission")]
+    [InlineData(403, "AccessDenied", "the credentials lack the required permission")]
     [InlineData(403, "InvalidObjectState", "the file is archived")]
     [InlineData(403, "AllAccessDisabled", "the account or the bucket is disabled")]
-    [InlineData(403, "SignatureDoesNotMatch", "it rejects the keys")]
+    [InlineData(403, "SignatureDoesNotMatch", "it rejects the credentials")]
     [InlineData(404, "NoSuchBucket", "there is no such bucket")]
     [InlineData(400, "AuthorizationHeaderMalformed", "the bucket is in another region")]
     [InlineData(500, "InternalError", "the store answers 500 (InternalError)")]

@@ -220,7 +220,7 @@ public sealed class WriteHistoryTests
         MemberView flooded = new() { MemberId = 2, Name = "n2", Reachable = true, Traffic = new TrafficView { QueuedWrites = 60 } };
         Assert.DoesNotContain(Of(leader, flooded with { Traffic = new() }), finding => finding.Topic == FindingTopic.Load);
         Finding flood = Assert.Single(Of(leader, flooded), finding => finding.Topic == FindingTopic.Load);
-        Assert.Contains("about 60 writes at a time waited at n2", flood.Cause, StringComparison.Ordinal);
+        Assert.Contains("about 60 writes at a time were waiting at n2", flood.Cause, StringComparison.Ordinal);
         Assert.EndsWith("of the bytes came from flooder from 10.0.0.1. Most went to the key flood.", flood.Names, StringComparison.Ordinal);
 
         IReadOnlyList<Finding> Of(params MemberView[] members) => ClusterFindings.Of(new ClusterView(1, 1, members, [], []), Findings());

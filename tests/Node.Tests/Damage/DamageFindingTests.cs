@@ -17,12 +17,13 @@ public sealed class DamageFindingTests
         Assert.Equal(
             "Check its disk, and replace the member.\n1. Remove n1: etcdctl --endpoints=http://n2:2379 member remove a1\n"
             + "2. Stop n1.\n"
-            + "3. Empty n1. Move the files out of its --wal-dir, if it has one. Then set its data aside: "
+            + "3. If n1 has a --wal-dir, move the files out of that directory. Then set its data aside: "
             + $"mv '{Path.Combine("/my data", "member")}' '{Path.Combine("/my data", "member")}.damaged-a1'\n"
             + "4. Add n1 as a learner: etcdctl --endpoints=http://n2:2379 member add n1 --learner --peer-urls=http://n1:2380\n"
-            + "5. Start n1 with --initial-cluster-state existing, and the --initial-cluster that was printed. "
-            + "If it has a configuration file, flags have no effect, so set initial-cluster-state and initial-cluster there.\n"
-            + "6. When n1 has caught up, promote it with the ID that was printed: etcdctl --endpoints=http://n2:2379 member promote NEW_ID",
+            + "5. Start n1 with --initial-cluster-state existing and the --initial-cluster value that the previous step printed. "
+            + "If it uses a configuration file, flags have no effect, so set initial-cluster-state and initial-cluster in that file.\n"
+            + "6. When n1 has caught up, promote it with the member ID that 'member add' printed: "
+                + "etcdctl --endpoints=http://n2:2379 member promote NEW_ID",
             finding.NextStep);
     }
 
@@ -37,7 +38,7 @@ public sealed class DamageFindingTests
     public void No_removal_is_advised_without_enough_sound_members()
     {
         MemberView[] unfit = [Member(3) with { Reachable = false }, Member(3) with { Storage = Damaged().Storage }];
-        Assert.All(unfit, third => Assert.StartsWith("Remove no member", FindingOf(Damaged(), Member(2), third).NextStep, StringComparison.Ordinal));
+        Assert.All(unfit, third => Assert.StartsWith("Do not remove any member", FindingOf(Damaged(), Member(2), third).NextStep, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -65,7 +66,7 @@ public sealed class DamageFindingTests
         };
         var view = new ClusterView(1, serving.MemberId, [serving, Member(2), Member(3) with { Reachable = false }], [], []);
         Finding finding = ClusterFindings.Of(view).Single(finding => finding.Title == "n3 cannot be reached");
-        Assert.StartsWith("The process of n3 runs", finding.NextStep, StringComparison.Ordinal);
+        Assert.StartsWith("The process of n3 is running", finding.NextStep, StringComparison.Ordinal);
     }
 
     private static Finding FindingOf(params MemberView[] members) => StorageFindingsOf(members).Single(finding => finding.Title == "The data of n1 is damaged");

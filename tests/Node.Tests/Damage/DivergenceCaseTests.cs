@@ -18,7 +18,7 @@ public sealed class DivergenceCaseTests
 
         Assert.StartsWith("n3 has stopped serving, and keeps its data: its log differs.", finding.Cause, StringComparison.Ordinal);
         Assert.Contains($"The timeline of n1, n2: {Older.Describe()}. The timeline of n3: {Newer.Describe()}.", finding.Cause, StringComparison.Ordinal);
-        Assert.Contains("Nothing is known of n4.", finding.Cause, StringComparison.Ordinal);
+        Assert.Contains("The state of n4 is not known.", finding.Cause, StringComparison.Ordinal);
         Assert.Equal(RecoverySteps.AskDoctor, finding.NextStep);
     }
 }

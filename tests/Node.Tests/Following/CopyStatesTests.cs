@@ -121,7 +121,7 @@ public sealed class CopyStatesTests
         FollowSourceException error = await Assert.ThrowsAsync<FollowSourceException>(
             () => guard.AcceptAsync(backup, TestContext.Current.CancellationToken));
 
-        Assert.Contains("another history", error.Message, StringComparison.Ordinal);
+        Assert.Contains("a different history", error.Message, StringComparison.Ordinal);
     }
 
     private void Apply(InternalRaftRequest request) => Assert.Null(_machine.Apply(++_index, 1, request, 0).Error);

@@ -32,7 +32,7 @@ public sealed class FollowAdviceTests
         Finding? finding = FollowFindings.FindOpenPort(options, Status);
 
         Assert.Equal(missing is null, finding is null);
-        Assert.Contains(missing is null ? "" : $"is reached with {missing},", finding?.Cause ?? "", StringComparison.Ordinal);
+        Assert.Contains(missing is null ? "" : $"use {missing},", finding?.Cause ?? "", StringComparison.Ordinal);
     }
 
     [Theory]

@@ -110,7 +110,7 @@ public sealed class BackupResultTests : IDisposable
 
     [Fact]
     public void An_old_sight_of_the_place_promises_nothing() => Assert.Equal(
-        "All changes were saved. The place was last checked 40 s ago.",
+        "All changes were saved. The backup location was last checked 40 s ago.",
         new ContinuousBackupState(Place, IsStandby: false) { UnseenTime = TimeSpan.FromSeconds(40) }.Loss);
 
     private static BackupJobs CreateJobs(AuthNode node, IBackupPlace place)

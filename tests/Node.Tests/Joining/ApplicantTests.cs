@@ -45,7 +45,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
         (ulong clusterId, JoinReason reason) = ApplicantRules.Apply(own, [first, second]);
 
         Assert.Equal(0ul, clusterId);
-        Assert.Contains("n1, n2 have one member ID", reason.Cause, StringComparison.Ordinal);
+        Assert.Contains("n1, n2 have the same member ID", reason.Cause, StringComparison.Ordinal);
 
         // One member answers at each of its addresses.
         Assert.Equal(5ul, ApplicantRules.Apply(own, [first, first]).ClusterId);
@@ -66,7 +66,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     [InlineData("stale address", "No answer from http://all:2380 (10.0.0.9")]
     [InlineData("fourth process", "leads to 4")]
     [InlineData("other size", "--cluster-size")]
-    [InlineData("other token", "another --initial-cluster-token")]
+    [InlineData("other token", "a different --initial-cluster-token")]
     [InlineData("same name", "Two processes have the name n1")]
     [InlineData("same url", "is not the process that answers")]
     public async Task No_cluster_is_founded_without_agreement(string fault, string cause)
@@ -92,7 +92,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     }
 
     [Theory]
-    [InlineData("http://n1:2380", " The name may still lead to an old address.")]
+    [InlineData("http://n1:2380", " The host name may still resolve to an old address.")]
     [InlineData("http://10.0.0.1:2380", "")]
     public void Silence_at_a_peer_url_is_not_taken_for_another_process(string url, string hint)
     {
@@ -109,8 +109,8 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
         await StepAsync(Rounds);
 
         Assert.All(_processes.Values, process => Assert.Contains("No answer from http://10.0.0.9:2380", process.Cause, StringComparison.Ordinal));
-        Assert.StartsWith("It waits for the founder n2", _processes[1].Cause, StringComparison.Ordinal);
-        Assert.StartsWith("It waits for the founder n2", _processes[3].Cause, StringComparison.Ordinal);
+        Assert.StartsWith("It is waiting for n2", _processes[1].Cause, StringComparison.Ordinal);
+        Assert.StartsWith("It is waiting for n2", _processes[3].Cause, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     [Theory]
     [InlineData(3, new[] { 1, 2, 4 }, "This data directory is refused")]
     [InlineData(3, new[] { 1, 2, 3 }, "The cluster has 3 members")]
-    [InlineData(3, new[] { 1, 2 }, "last free place")]
+    [InlineData(3, new[] { 1, 2 }, "last vacancy")]
     [InlineData(5, new[] { 1, 2, 3 }, null)]
     public async Task A_removed_member_sets_its_data_aside_only_if_it_was_not_replaced_and_has_room(int size, int[] members, string? cause)
     {
@@ -188,7 +188,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
 
         Start(1, Settings(1) with { Size = 1 }, first.Disk);
         await StepAsync(Rounds);
-        Assert.Contains("Lowering it to 1", _processes[1].Cause, StringComparison.Ordinal);
+        Assert.Contains("Lowering the size to 1", _processes[1].Cause, StringComparison.Ordinal);
 
         _processes[1].Storage.Dispose();
         Start(1, Settings(1) with { Size = 1 });

@@ -16,7 +16,7 @@ namespace WebEtcd.Node.Tests.Joining;
 /// <summary>The client and metrics addresses before the node serves them.</summary>
 public sealed class JoinPortTests : IAsyncDisposable
 {
-    private const string Cause = "It is asking";
+    private const string Cause = "It is contacting";
 
     private readonly int _client = LoopbackPorts.Free();
     private readonly int _metrics = LoopbackPorts.Free();

@@ -23,11 +23,11 @@ public sealed class MembershipRulesTests
     public void A_replacement_waits_for_silence_for_a_quorum_and_for_its_turn()
     {
         Waits("is still running", MembershipRules.Admit(Cluster(Up(1), Up(2), Up(3)), Empty(3)));
-        Waits("has been silent", MembershipRules.Admit(Cluster(Up(1), Up(2), Down(3) with { Silence = TimeSpan.FromSeconds(4) }), Empty(3)));
+        Waits("has not responded", MembershipRules.Admit(Cluster(Up(1), Up(2), Down(3) with { Silence = TimeSpan.FromSeconds(4) }), Empty(3)));
         Waits("Only 1 of 3 voters", MembershipRules.Admit(Cluster(Up(1), Down(2), Down(3)), Empty(3)));
         Waits("one at a time", MembershipRules.Admit(Cluster(Up(1), Up(2), Down(3), Learner(Up(4))), Empty(3)));
-        Waits("left alone", MembershipRules.Admit(Cluster(Up(1), Up(2), Down(3), Foreign(Up(4))), Empty(3)));
-        Waits("left alone", MembershipRules.Admit(Cluster(Up(1), Up(2), Foreign(Down(3))), Empty(3)));
+        Waits("not managed automatically", MembershipRules.Admit(Cluster(Up(1), Up(2), Down(3), Foreign(Up(4))), Empty(3)));
+        Waits("not managed automatically", MembershipRules.Admit(Cluster(Up(1), Up(2), Foreign(Down(3))), Empty(3)));
     }
 
     [Fact]

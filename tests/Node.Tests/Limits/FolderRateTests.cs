@@ -100,7 +100,7 @@ public sealed class FolderRateTests
         Assert.Equal([true, false, false, false], writes[..4].Select(write => write.IsCompleted));
         EtcdError error = (await Assert.ThrowsAsync<EtcdException>(() => writes[4])).Error;
         Assert.Equal(EtcdErrors.TooManyRequests, error with { Detail = null });
-        Assert.StartsWith("The folder a/ is limited to 1 writes a second.", error.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("The folder a/ is limited to 1 writes per second.", error.Detail, StringComparison.Ordinal);
         _time.Advance(FolderRate.MaxDelay);
         await Task.WhenAll(writes[..4]).Soon();
         Assert.Equal(0, _memory.UsedBytes);
@@ -132,7 +132,7 @@ public sealed class FolderRateTests
         _time.Advance(TimeSpan.FromSeconds(5));
         LimitStatus status = Assert.Single(_guard.Statuses);
         Assert.Equal((10, 30, 10), (status.WritesPerSecond, status.DelayedRequests, status.RefusedRequests));
-        Assert.Equal("The folder a/ uses 10 of 10 writes a second.", Assert.Single(findings.FindProblems()).Names);
+        Assert.Equal("The folder a/ uses 10 of 10 writes per second.", Assert.Single(findings.FindProblems()).Names);
         _time.Advance(TimeSpan.FromSeconds(2));
         Assert.Empty(findings.FindProblems());
     }

@@ -86,9 +86,9 @@ public sealed class LimitServiceTests
         [
             (LimitOf("", bytes: 1), "name a folder"),
             (LimitOf(new string('k', 2000), bytes: 1), "at most 1024 bytes"),
-            (LimitOf("a/"), "needs bytes, writes a second, or both"),
+            (LimitOf("a/"), "needs bytes, writes per second, or both"),
             (LimitOf("a/", bytes: -1), "limit of bytes must be"),
-            (LimitOf("a/", rate: long.MaxValue), "writes a second must be"),
+            (LimitOf("a/", rate: long.MaxValue), "writes per second must be"),
         ];
         foreach ((FolderLimit limit, string cause) in cases)
         {

@@ -36,7 +36,7 @@ public sealed class MissingMemberAdviceTests
         Finding explained = Explain(finding, limitMiB, indexMiB);
         Assert.Equal(finding.Cause, explained.Cause);
         Assert.Equal(
-            $"{finding.NextStep} If a member has ended with \"out of memory\", raise its memory limit to {neededMiB} MiB or more.",
+            $"{finding.NextStep} If a member has exited with \"out of memory\", raise its memory limit to {neededMiB} MiB or more.",
             explained.NextStep);
     }
 

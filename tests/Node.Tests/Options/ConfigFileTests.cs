@@ -64,7 +64,7 @@ public sealed class ConfigFileTests
     [Theory]
     [InlineData("--listen-peer-urls=https://10.0.0.1:5 --peer-auto-tls --allow-insecure-listen", "any machine that can reach it can connect as a member")]
     [InlineData("--cert-file=/c --key-file=/k", "but http://localhost:2379 is not encrypted")]
-    [InlineData("--listen-client-urls=https://127.0.0.1:5 --advertise-client-urls=https://127.0.0.1:5 --auto-tls --trusted-ca-file=/a --listen-peer-urls=https://127.0.0.1:6 --peer-auto-tls --peer-trusted-ca-file=/a", "name the same authorities")]
+    [InlineData("--listen-client-urls=https://127.0.0.1:5 --advertise-client-urls=https://127.0.0.1:5 --auto-tls --trusted-ca-file=/a --listen-peer-urls=https://127.0.0.1:6 --peer-auto-tls --peer-trusted-ca-file=/a", "name the same CAs")]
     public void Suspicious_combinations_are_a_warning(string line, string warning)
     {
         NodeOptionsResult result = NodeOptionsParser.Parse(line.Split(' '), new Dictionary<string, string?>());

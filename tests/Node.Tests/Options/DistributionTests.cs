@@ -5,7 +5,7 @@ namespace WebEtcd.Node.Tests.Options;
 /// <summary>A node starts with the configuration that common installers and images write for etcd, and warns about options without effect.</summary>
 public sealed class DistributionTests
 {
-    private const string SameAuthorities = "--trusted-ca-file and --peer-trusted-ca-file name the same authorities: a client could use its certificate to connect as a member.";
+    private const string SameAuthorities = "--trusted-ca-file and --peer-trusted-ca-file name the same CAs: a client could use its certificate to connect as a member.";
     private static readonly Dictionary<string, string?> NoEnvironment = [];
 
     [Theory]

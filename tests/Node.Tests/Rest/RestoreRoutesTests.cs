@@ -118,7 +118,7 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
     [InlineData("cut gzip", "incomplete")]
     [InlineData("text", "not a backup")]
     [InlineData("zstd", "compressed with zstd")]
-    [InlineData("other key", "the key is wrong")]
+    [InlineData("other key", "the encryption key is wrong")]
     public async Task A_file_that_cannot_be_read_is_refused_with_the_cause(string fault, string cause)
     {
         await PutAsync("/prod/a=1");

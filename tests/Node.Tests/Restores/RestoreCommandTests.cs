@@ -163,7 +163,7 @@ public sealed partial class RestoreCommandTests : IDisposable
         string[] flags = ["--at=latest", $"--root-password-file={file}"];
         await using (BackedUpNode member = await StartAsync("data"))
         {
-            Assert.Contains("has no user root", await RestoreAsync(flags), StringComparison.Ordinal);
+            Assert.Contains("has no root user", await RestoreAsync(flags), StringComparison.Ordinal);
             await member.Node.AddUserAsync("ann", "secret");
             await member.Node.EnableAsync();
             await member.SettleAsync();

@@ -168,7 +168,7 @@ public sealed class SnapshotCommandTests : IDisposable
     [InlineData("tar", "tar archive")]
     [InlineData("tar.gz", "tar archive")]
     [InlineData("cut gzip", "is incomplete")]
-    [InlineData("gzip of zeros", "holds no backup")]
+    [InlineData("gzip of zeros", "does not contain a backup")]
     [InlineData("zip of two", "with 2 backups")]
     [InlineData("zip of none", "with 0 backups")]
     [InlineData("zip with a large directory", "too many files")]

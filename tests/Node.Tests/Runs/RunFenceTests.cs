@@ -157,7 +157,7 @@ public sealed class RunFenceTests
 
         BulkRunner undo = await other.Service.RunAsync(await other.PlanUndoAsync(run), other.Call);
 
-        Assert.Contains("Undo that run once more", undo.Failure?.Message, StringComparison.Ordinal);
+        Assert.Contains("Undo it once more", undo.Failure?.Message, StringComparison.Ordinal);
         await other.RunAsync(await other.PlanUndoAsync(run));
         Assert.Equal(Keys("old/", 100), await other.AllAsync());
     }
@@ -184,7 +184,7 @@ public sealed class RunFenceTests
 
         BulkRunner run = await bench.RunAsync(await bench.PlanAsync(new RunAction { Replace = longer }), steps: 1);
 
-        Assert.Equal("Server stopped. A repetition could replace text twice, so finish this run or undo it.", run.FailureText);
+        Assert.Equal("Server stopped. Repeating it could replace text twice, so finish this bulk operation or undo it.", run.FailureText);
     }
 
     private static async Task AssertRefusedAsync(string words, Func<Task> action) =>

@@ -28,7 +28,7 @@ public sealed class StepRuleTests
 
         Assert.Equal("4 4 10 9 1 101", StepsOf(plan, limits));
         string? detail = RunSteps.Forecast(plan, limits).Detail;
-        Assert.StartsWith("The folder a/in/ is limited to 8 writes a second.", detail, StringComparison.Ordinal);
+        Assert.StartsWith("The folder a/in/ is limited to 8 writes per second.", detail, StringComparison.Ordinal);
     }
 
     [Fact]

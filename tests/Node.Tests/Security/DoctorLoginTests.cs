@@ -10,7 +10,7 @@ public sealed class DoctorLoginTests
 {
     [Theory]
     [InlineData("Basic cm9vdDpwdw==", "no_token", 0, "no findings")]
-    [InlineData("Bearer issued", "no_token", 3, "does not say what it has checked")]
+    [InlineData("Bearer issued", "no_token", 3, "does not report what it has checked")]
     [InlineData("Basic other", "bad_password", 0, "refused")]
     public async Task Only_a_member_that_takes_no_passwords_is_asked_for_a_token(string accepted, string refusal, int expectedLogins, string expected)
     {

@@ -67,7 +67,7 @@ public sealed class SecretPortTests : IDisposable
     [InlineData("user", "client --cert-file=OWN --key-file=KEY", null)]
     [InlineData("user", "peer --peer-trusted-ca-file=PUBLIC", "not a member's")]
     [InlineData("user", "client --trusted-ca-file=PUBLIC", null)]
-    [InlineData("respelled user", "peer --peer-trusted-ca-file=PUBLIC", "no trusted authority has issued it")]
+    [InlineData("respelled user", "peer --peer-trusted-ca-file=PUBLIC", "no trusted CA has issued it")]
     public async Task A_port_accepts_only_its_own_kind(string shown, string port, string? reason)
     {
         string[] words = port.Split(' ');

@@ -26,13 +26,14 @@ public sealed class ClusterFindingsTests
         Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 2)));
         Assert.Equal((FindingLevel.Warning, "infra1 cannot be reached"), (finding.Level, finding.Title));
         Assert.EndsWith("if one more voting member fails, writes stop.", finding.Cause, StringComparison.Ordinal);
-        Assert.EndsWith("The others are a quorum.", Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(5), 2))).Cause, StringComparison.Ordinal);
+        Assert.EndsWith(
+            "The others form a quorum.", Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(5), 2))).Cause, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(3, "Too few of the others are seen to follow a leader, so writes may wait.")]
     [InlineData(5, "since infra2 is not seen to follow it. If one more fails, writes may stop.")]
-    [InlineData(7, "The others are a quorum.")]
+    [InlineData(7, "The others form a quorum.")]
     public void A_member_that_answers_but_follows_no_leader_is_no_part_of_the_quorum(int members, string ending)
     {
         ClusterView view = Lose(Views.Cluster(members), 2).With(3, diverged => diverged with { Raft = diverged.Raft with { LeaderId = 0 } });

@@ -38,7 +38,7 @@ public sealed class HangChecksTests
     {
         static MemberView Hear(MemberView member) => member with { Links = [.. member.Links.Select(link => link with { LastHeard = SoundViews.Now })] };
         Finding finding = Assert.Single(ClusterFindings.Of(s_sound.Lose(3).With(1, Hear).With(2, Hear)));
-        Assert.StartsWith("n3 runs and is connected to this node", finding.NextStep, StringComparison.Ordinal);
+        Assert.StartsWith("n3 is running and connected to this node", finding.NextStep, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -46,10 +46,10 @@ public sealed class HangChecksTests
     {
         var traffic = new TrafficView { PutsPerSecond = 5, WriteLatency = new LatencyView { P50 = TimeSpan.FromSeconds(1) } };
         ClusterView slow = s_sound.With(1, member => member with { Traffic = traffic });
-        Assert.StartsWith("No slow disk explains it", ClusterFindings.SlowWrites(slow)?.Cause, StringComparison.Ordinal);
+        Assert.Contains("no slow disk explains it", ClusterFindings.SlowWrites(slow)?.Cause, StringComparison.Ordinal);
         Assert.All(
             [slow.Lose(2), slow.WithStorage(2, _ => new StorageView())],
-            view => Assert.Contains("is not known for n2.", ClusterFindings.SlowWrites(view)?.Cause, StringComparison.Ordinal));
+            view => Assert.Contains("latency of n2 is not known.", ClusterFindings.SlowWrites(view)?.Cause, StringComparison.Ordinal));
     }
 
     private static ClusterView Hang(ClusterView view, ulong id) =>

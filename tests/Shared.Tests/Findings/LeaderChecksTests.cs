@@ -6,10 +6,10 @@ namespace WebEtcd.Shared.Tests.Findings;
 public sealed class LeaderChecksTests
 {
     [Theory]
-    [InlineData(SlowLeaderState.Chosen, FindingLevel.Advice, "because leadership was handed to it", true)]
+    [InlineData(SlowLeaderState.Chosen, FindingLevel.Advice, "because leadership was transferred to it", true)]
     [InlineData(SlowLeaderState.TurnedOff, FindingLevel.Advice, "--slow-disk-handover=false", true)]
     [InlineData(SlowLeaderState.Paused, FindingLevel.Warning, "within the last hour", true)]
-    [InlineData(SlowLeaderState.NoSuccessor, FindingLevel.Advice, "a sound disk", false)]
+    [InlineData(SlowLeaderState.NoSuccessor, FindingLevel.Advice, "a healthy disk", false)]
     [InlineData((SlowLeaderState)99, FindingLevel.Advice, "from n3.", true)]
     public void A_distant_leader_that_stays_is_named_with_the_reason(SlowLeaderState state, FindingLevel level, string reason, bool offersMove)
     {

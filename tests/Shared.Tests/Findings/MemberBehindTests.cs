@@ -17,8 +17,8 @@ public sealed class MemberBehindTests
         Assert.Matches(@"^\.{10}M+$", _run.Pass(120, written: 10, received: 0));
         Assert.Equal(("n3 stays behind the leader", "n3", FindingLevel.Warning), (_run.Finding!.Title, _run.Finding.Subject, _run.Finding.Level));
         Assert.Equal(
-            "n3 runs, but does not catch up. It has not confirmed 1\u202f200 entries, of which the first was committed at least 119 s ago. "
-            + "The last round trip from leader n1 to it took 31 ms. Its clients wait, and its serializable reads return old data. "
+            "n3 is running, but does not catch up. It has not confirmed 1\u202f200 entries, of which the first was committed at least 119 s ago. "
+            + "The last round trip from leader n1 to it took 31 ms. Its clients wait, and its serializable reads return stale data. "
             + "If one more voting member fails, writes may stop.",
             _run.Finding.Cause);
         Assert.Null(Assert.Single(_run.Notices).End);

@@ -13,7 +13,8 @@ public sealed class MissingMemberStepsTests
     {
         Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, link => link with { IsPortClosed = true })));
         Assert.StartsWith(
-            "If the log of a stopped member ends with damaged data, take the steps that it has. Otherwise start the member again with its data.",
+            "If the last log lines of a stopped member report damaged data, follow the steps in that log. "
+                + "Otherwise start the member again with its data.",
             finding.NextStep,
             StringComparison.Ordinal);
     }
@@ -33,7 +34,7 @@ public sealed class MissingMemberStepsTests
     public void A_silent_member_may_run()
     {
         Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, link => link)));
-        Assert.StartsWith("Check whether it runs.", finding.NextStep, StringComparison.Ordinal);
+        Assert.StartsWith("Check whether the member is running.", finding.NextStep, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -48,7 +49,8 @@ public sealed class MissingMemberStepsTests
     public void A_member_that_another_one_reaches_runs()
     {
         ClusterView view = Lose(Views.Cluster(3), 3, link => link).With(2, member => member with { Links = [Views.Link(3, member.ObservedAt)] });
-        Assert.StartsWith("infra2 runs, since infra1 reaches it.", Assert.Single(ClusterFindings.Of(view)).NextStep, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "infra2 is running, since infra1 reaches it.", Assert.Single(ClusterFindings.Of(view)).NextStep, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -64,7 +66,7 @@ public sealed class MissingMemberStepsTests
     [Theory]
     [InlineData(2, "", null)]
     [InlineData(3, "", "has sent it 3 snapshots in a row. A member gets a snapshot when it needs entries")]
-    [InlineData(4, "no space left", "The last one has failed: no space left.")]
+    [InlineData(4, "no space left", "The last one failed: no space left.")]
     public void Repeated_snapshots_are_a_finding_on_the_receiver_too(int count, string failure, string? cause)
     {
         ClusterView view = Views.Cluster(3).With(1, leader => leader with

@@ -12,7 +12,7 @@ internal sealed record Advice(string Text)
 
     /// <summary>Whether it gives up the pod's data without a comparison.</summary>
     public bool Discards => !AsksToCompare
-        && (Says("empty data directory") || Says("move the folder 'member' out of") || Says("data aside") || Says("you can delete"));
+        && (Says("empty data directory") || Says("move the 'member' folder out of") || Says("data aside") || Says("you can delete"));
 
     /// <summary>The findings about a pod, why its process waits, and the message with which that process has just ended.</summary>
     public static IEnumerable<Advice> Of(DrillWorld world, Pod pod)

@@ -10,8 +10,8 @@ public sealed class BadLinkDrillTests
     private const int Seed = 1;
 
     [Theory]
-    [InlineData(false, "Ask the leader")]
-    [InlineData(true, "First get this member a leader.")]
+    [InlineData(false, "Check the state of the backup on the leader")]
+    [InlineData(true, "This member has no leader, so resolve that first.")]
     public void A_member_behind_a_bad_link_neither_calls_saved_changes_lost_nor_blames_the_place(bool isCutOff, string nextStep)
     {
         var link = new LostEntries();
@@ -35,7 +35,7 @@ public sealed class BadLinkDrillTests
             Assert.True(steps.WaitUntil(() => Find() is not null, seconds: 120));
             Finding found = Find()!;
             Assert.Equal("The continuous backup may be behind", found.Title);
-            Assert.Contains("the wait for the entries of a leader timed out", found.Cause, StringComparison.Ordinal);
+            Assert.Contains("did not catch up with a leader in time", found.Cause, StringComparison.Ordinal);
             Assert.EndsWith("does not know what a disaster would lose.", found.Cause, StringComparison.Ordinal);
             Assert.StartsWith(nextStep, found.NextStep, StringComparison.Ordinal);
             if (!isCutOff)

@@ -110,7 +110,8 @@ public sealed class DistantLeaderTests
         var run = new DistanceRun(3);
         SimulatedMember chosen = MoveToDistantMember(run, secondsNear);
         Assert.Same(chosen, run.Leader);
-        Assert.Contains("leadership was handed to it", Assert.Single(DistanceRun.FindingsAt(run.Followers[0])).Cause, StringComparison.Ordinal);
+        Assert.Contains(
+            "leadership was transferred to it", Assert.Single(DistanceRun.FindingsAt(run.Followers[0])).Cause, StringComparison.Ordinal);
     }
 
     [Fact]

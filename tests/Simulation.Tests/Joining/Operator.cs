@@ -58,7 +58,7 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
 
     private void GiveUpFounding()
     {
-        string[] advices = [.. world.Pods.Where(pod => !pod.Exists).Select(pod => $"Start {pod.Name}. If that member is gone for good")];
+        string[] advices = [.. world.Pods.Where(pod => !pod.Exists).Select(pod => $"Start {pod.Name}. If that member is permanently lost")];
         foreach (Pod pod in world.Pods.Where(pod => advices.Any(advice => AdviceOf(pod).StartsWith(advice, StringComparison.Ordinal))))
         {
             world.Checks.Count("foundings given up");
@@ -88,7 +88,7 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
             world.Crash(learner, CrashStyle.KeepAll);
         }
 
-        if (world.Pods.Any(pod => AdviceOf(pod).Contains("To found a new cluster instead", StringComparison.Ordinal))
+        if (world.Pods.Any(pod => AdviceOf(pod).Contains("To bootstrap a new cluster instead", StringComparison.Ordinal))
             && world.Pods.All(pod => pod.Volume is not { IsMounted: true, ClusterId: not 0, KnowsRemoval: false }))
         {
             world.Checks.Count("clusters given up");

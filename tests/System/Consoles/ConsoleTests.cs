@@ -97,7 +97,7 @@ public sealed class ConsoleTests : IDisposable
 
         CommandRun refusal = await anonymous.WaitForEndAsync();
         Assert.Equal(1, refusal.ExitCode);
-        Assert.Contains("name a user with the role root in --user", refusal.Errors, StringComparison.Ordinal);
+        Assert.Contains("pass a user with the root role in --user", refusal.Errors, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(_directory["anonymous"]));
         await console.OpenAsync();
         await EtcdctlAsync(etcd, "put", "/later", "1", $"--user=root:{Password}");

@@ -120,7 +120,7 @@ echo "Each member refuses a withdrawn certificate"
 is_refused() {
   ! ETCDCTL_ENDPOINTS="https://$1:2379" ETCDCTL_DIAL_TIMEOUT=1s ETCDCTL_COMMAND_TIMEOUT=1s \
     etcdctl --cert kube-apiserver.crt --key kube-apiserver.key get greeting &&
-    grep -q 'it was withdrawn' "$1.log"
+    grep -q 'it was revoked' "$1.log"
 }
 for host in n1 n2 n3; do eventually is_refused "$host"; done
 
@@ -171,8 +171,8 @@ eventually . "$SHARED/upgrade-wait.sh"
 echo "One member recovers from a lost quorum, and the others join it"
 stop n2 KILL
 stop n3 KILL
-must_begin_alone() { . "$SHARED/quorum-compare.sh" && grep -q 'member n1.*must begin alone' doctor.log; }
-eventually must_begin_alone
+plans_new_cluster() { . "$SHARED/quorum-compare.sh" && grep -q 'member n1.*new single-member cluster' doctor.log; }
+eventually plans_new_cluster
 stop n1
 (cd n2 && . "$SHARED/quorum-aside.sh")
 (cd n3 && eval "$(sed s/n2/n3/g "$SHARED/quorum-aside.sh")")

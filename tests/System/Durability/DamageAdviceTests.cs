@@ -49,7 +49,7 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         JsonNode finding = await FindingAsync(node, "snapshot restore");
         Assert.StartsWith($"{file} at offset ", (string?)finding["cause"], StringComparison.Ordinal);
         string steps = StepOf(finding);
-        Assert.Contains($"Its newest sound backup is {sound}.", steps, StringComparison.Ordinal);
+        Assert.Contains($"Its newest intact backup is {sound}.", steps, StringComparison.Ordinal);
         Assert.True(await HasMetricAsync(node, "webetcd_disk_damaged 1"));
         await Eventually.PrintedAsync($"Damaged data: {file} at offset ", () => node.Output);
 
@@ -282,7 +282,7 @@ public sealed class DamageAdviceTests : IAsyncDisposable
     {
         ServerNode refused = Launch("n1", ports, flags);
         Assert.Equal(1, await refused.WaitForExitAsync());
-        await Eventually.PrintedAsync("Start n1 as before.", () => refused.Output);
+        await Eventually.PrintedAsync("Start n1 with the usual flags.", () => refused.Output);
         return refused.Output;
     }
 

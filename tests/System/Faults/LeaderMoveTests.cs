@@ -45,7 +45,7 @@ public sealed class LeaderMoveTests : ClusterTest
         await OverloadLinkAsync(cluster, bad, until: () => Eventually.TrueAsync("a finding that names the flag", async () =>
         {
             advice = string.Join(' ', (await CommandRun.OfAsync(bad.Program.File, arguments)).Output.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
-            return advice.Contains($"{bad.Name} stays because it runs with {NoMoves}", StringComparison.Ordinal);
+            return advice.Contains($"{bad.Name} remains the leader because it runs with {NoMoves}", StringComparison.Ordinal);
         }));
 
         Assert.Contains($"restart {bad.Name}", advice, StringComparison.Ordinal);

@@ -207,7 +207,7 @@ internal sealed class MigrationRun(int seed, Migration pair, bool canRestore)
         });
         await AssertKeysAsync();
         CommandRun refused = await pair.TakeOverAsync("--fence");
-        Assert.True(refused.ExitCode == 1 && refused.Output.Contains("another history", StringComparison.Ordinal), refused.Output);
+        Assert.True(refused.ExitCode == 1 && refused.Output.Contains("a different history", StringComparison.Ordinal), refused.Output);
         Assert.True((await Source.TryPutAsync("own", "1")).IsOk, "the source refuses writes after a refused takeover");
         await pair.TakeOverEventuallyAsync("--without-source");
         await AssertKeysAsync();

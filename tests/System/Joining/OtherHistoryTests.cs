@@ -84,7 +84,7 @@ public sealed partial class OtherHistoryTests : ClusterTest
 
         // The operator has skipped a step, and asks again.
         string screen = await Eventually.GetAsync("the step that is left", async () =>
-            await DoctorAsync(members[1]) is var text && text.Contains("Only the alarm is left", StringComparison.Ordinal) ? text : null);
+            await DoctorAsync(members[1]) is var text && text.Contains("Only the alarm remains", StringComparison.Ordinal) ? text : null);
         Assert.DoesNotContain("--force-new-cluster", screen, StringComparison.Ordinal);
         await TakeStepsAsync(StepsAfter(screen, "Plan:"));
 

@@ -29,7 +29,7 @@ public sealed class RestartTests : ClusterTest
         // After a power failure, the member with the flag starts first.
         await Task.WhenAll(first.KillAsync(), second.KillAsync(), third.KillAsync());
         third.Launch(founders, "new", [Force]);
-        await ExpectFindingAsync(third, "was not applied, because the last start had it too");
+        await ExpectFindingAsync(third, "was not applied, because the previous start also had that flag");
         first.Launch(founders, "new", []);
         second.Launch(founders, "new", []);
         await Task.WhenAll(first.WaitHealthyAsync(), second.WaitHealthyAsync(), third.WaitHealthyAsync());

@@ -44,7 +44,7 @@ public sealed class ChartInstallTests(ApiServer api)
         await AssertRefusedAsync("a", "size=1", "size cannot be lowered");
 
         await SetPodsAsync("a", true, true, true);
-        await AssertRefusedAsync("a", "tls.certManager.enabled=true", "authority of the peer port");
+        await AssertRefusedAsync("a", "tls.certManager.enabled=true", "CA of the peer port");
         await AssertRefusedAsync("a", "tls.peer.existingSecret=a-webetcd-peer", "would delete the Secret");
         Assert.Contains("NEXT STEP", await api.HelmAsync("upgrade", "a", Chart.Folder, "--set=size=1"), StringComparison.Ordinal);
         Assert.Equal("3", await SetAsync("a", ".spec.replicas"));

@@ -15,7 +15,7 @@ public sealed class ChartValuesTests
     [Theory]
     [InlineData("size=0", "size")]
     [InlineData("replicas=5", "replicas")]
-    [InlineData("backup.schedule=6h", "need a place")]
+    [InlineData("backup.schedule=6h", "need a location")]
     [InlineData("backup.schedule=0 3 * * *,backup.existingClaim=b", "schedule")]
     [InlineData("ingress.enabled=true,ingress.host=a.example,auth.enabled=false", "needs auth.enabled")]
     [InlineData("config.force-new-cluster=true", "a cluster of each member")]
@@ -24,7 +24,7 @@ public sealed class ChartValuesTests
     [InlineData("restore.from=/backups,backup.existingClaim=b", "different backups")]
     [InlineData("restore.from=/backups,restore.at=90m", "restore.at must be latest, a revision")]
     [InlineData("config.cluster-size=5", "config.cluster-size")]
-    [InlineData("restore.from=/backups/a.db,backup.existingClaim=b,config.initial-cluster-state=new", "founding an empty cluster")]
+    [InlineData("restore.from=/backups/a.db,backup.existingClaim=b,config.initial-cluster-state=new", "bootstrapping an empty cluster")]
     [InlineData("service.nodePort=32379", "needs service.type")]
     [InlineData("sidecars[0].name=shipper", "image")]
     public async Task Unsafe_or_misspelled_values_are_refused(string values, string reason)

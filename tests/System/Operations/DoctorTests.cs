@@ -38,7 +38,7 @@ public sealed class DoctorTests : ClusterTest
             (await DoctorAsync(members[0])).Output is var screen && screen.Contains("Start n1 once", StringComparison.Ordinal)
                 ? screen
                 : null);
-        Assert.Contains("The rest of this plan holds only if the data of n2, n3 is lost for good.", alone, StringComparison.Ordinal);
+        Assert.Contains("Follow the rest of this plan only if the data of n2, n3 is permanently lost.", alone, StringComparison.Ordinal);
         Assert.DoesNotContain("The newest of these data sets", alone, StringComparison.Ordinal);
     }
 

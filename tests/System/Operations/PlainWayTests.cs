@@ -41,7 +41,7 @@ public sealed class PlainWayTests
 
         await cluster.RestartAsync(member);
         Assert.Equal("n1", await member.Process.Http.GetStringAsync(Key));
-        await Eventually.PrintedAsync("a cluster of its own", () => member.Process.Output);
+        await Eventually.PrintedAsync("runs as a single-member cluster", () => member.Process.Output);
         string findings = await member.Process.Http.GetStringAsync(new Uri("/api/v1/findings", UriKind.Relative));
         Assert.Contains("This member is alone", findings, StringComparison.Ordinal);
     }

@@ -33,10 +33,10 @@ public sealed class WithdrawalTests : IDisposable
         await using EtcdClient next = Connect(node, authority, _directory["next/root.crt"], _directory["next/root.key"]);
         await TlsNode.RunTlsAsync("withdraw", serial, secrets);
 
-        await Eventually.PrintedAsync($"the certificate {serial} was withdrawn", () => node.Process.Output);
+        await Eventually.PrintedAsync($"the certificate {serial} was revoked", () => node.Process.Output);
         await AwaitServedAsync(next);
         await Assert.ThrowsAsync<EtcdException>(() => lost.GetAsync("k"));
-        await Eventually.PrintedAsync("is rejected: it was withdrawn (user root", () => node.Process.Output);
+        await Eventually.PrintedAsync("is rejected: it was revoked (user root", () => node.Process.Output);
     }
 
     [Fact]

@@ -14,7 +14,7 @@ namespace WebEtcd.Testing.Tls;
 /// </summary>
 public sealed class TrustCase : IDisposable
 {
-    private const string NoIssuer = "no trusted authority has issued it";
+    private const string NoIssuer = "no trusted CA has issued it";
 
     /// <summary>Any reason. OpenSSL's texts depend on its version.</summary>
     private const string Refused = "";
@@ -60,7 +60,7 @@ public sealed class TrustCase : IDisposable
         ["an expired certificate"] = c => new([c.Middle], [c.Leaf(c.Middle, new() { DaysLeft = -1 })], "it expired on"),
         ["a certificate of the future"] = c => new([c.Root], [c.Leaf(c.Root, new() { DaysLeft = 40 })], "it is not valid before"),
         ["an expired intermediate"] = c =>
-            Below(c.Authority("old", c.Root, new() { DaysLeft = -1 }), old => new([old], [c.Leaf(old)], "its authority CN=old expired on")),
+            Below(c.Authority("old", c.Root, new() { DaysLeft = -1 }), old => new([old], [c.Leaf(old)], "its CA CN=old expired on")),
         ["a certificate for mail"] = c => new([c.Middle], [c.Leaf(c.Middle, new() { Extension = ForMail })], "extended key usage"),
         ["a certificate for mail with the subject of its authority"] = c =>
             new([c.Root], [c.Leaf(c.Root, new() { Extension = ForMail }, "root")], "extended key usage"),

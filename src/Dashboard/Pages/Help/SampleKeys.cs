@@ -14,7 +14,7 @@ internal sealed class SampleKeys(IKeyValueService keys)
 
     /// <summary>While this key has its value, the other keys are samples too.</summary>
     private static readonly (string Name, string Value) Marker =
-        ("README", "These are sample keys. Change the others as you like. The page Help removes them again.");
+        ("README", "These are sample keys. Change the others as you like. The Help page removes them again.");
 
     private static readonly (string Name, string Value)[] All =
     [

@@ -34,7 +34,7 @@ internal sealed record ChainLink(ChainFile Earlier, long EarlierMarkMs, ChainFil
 
     /// <summary>Says why the piece cannot be used, and names the last good moment.</summary>
     public string Explain(ChainStore store) =>
-        $"{store.AddressOf(Piece)} does not continue {store.AddressOf(Earlier)}: they are of different timelines, "
-        + "as when a clone of a data directory has run with this place. "
-        + $"The last state before this piece is --at {Earlier.To.Revision}@{Earlier.To.Index}, and may be that of the clone.";
+        $"{store.AddressOf(Piece)} does not continue {store.AddressOf(Earlier)}: they belong to different timelines. "
+            + "This can happen when a clone of a data directory has used this backup location. "
+            + $"The last state before this change file is --at {Earlier.To.Revision}@{Earlier.To.Index}, and it may be the clone's state.";
 }

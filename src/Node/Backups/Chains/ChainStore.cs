@@ -137,7 +137,7 @@ internal sealed class ChainStore(IBackupPlace place)
         {
             yield return frames.Current.Kind != FrameKind.Header || Matches(frames.Current.Message, file)
                 ? frames.Current
-                : throw new DamagedPieceException($"{address} is damaged: its content belongs to another name.");
+                : throw new DamagedPieceException($"{address} is damaged: its content does not match its file name.");
         }
 
         async ValueTask<bool> MoveNextAsync()

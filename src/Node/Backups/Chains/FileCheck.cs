@@ -86,8 +86,8 @@ internal sealed class FileCheck(ChainStore store, BackupKey? key)
             if (periods.Select(period => period.FindPieceAfter(file.To.Index)).FirstOrDefault(piece => piece is not null) is { } next
                 && await FindWrongLinkAsync(file, next, deadline) is not null)
             {
-                _results[file] = $"{store.AddressOf(file)} is of another timeline than {store.AddressOf(next)}, "
-                    + "as when a clone of a data directory has run with this place.";
+                _results[file] = $"{store.AddressOf(file)} belongs to a different timeline than {store.AddressOf(next)}. "
+                    + "This can happen when a clone of a data directory has used this backup location.";
             }
         }
     }
@@ -158,6 +158,6 @@ internal sealed class FileCheck(ChainStore store, BackupKey? key)
         var reader = new StoredBackup(store.Place.AddressOf(name), fileKey);
         return await SoundBackups.ReadHashAsync(store.Place, name, reader, cancellation) is { } hash && header!.BackupSha256.Span.SequenceEqual(hash)
             ? null
-            : $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the changes continue.";
+            : $"{store.Place.AddressOf(name)} is damaged, or is not the full backup that the change files build on.";
     }
 }

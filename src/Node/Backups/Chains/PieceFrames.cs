@@ -112,7 +112,7 @@ internal static class PieceFrames
         ReadOnlyMemory<byte> unread = default;
         if (!(await NextAsync(FrameBuffer.Magic.Length)).Span.SequenceEqual(FrameBuffer.Magic))
         {
-            throw Damaged("it does not begin like a file of this release");
+            throw Damaged("its header is not one that this release can read");
         }
 
         long bodyBytes = 0;
@@ -150,7 +150,7 @@ internal static class PieceFrames
             {
                 if (unread.IsEmpty)
                 {
-                    unread = await parts.MoveNextAsync() ? parts.Current : throw Damaged("it ends early");
+                    unread = await parts.MoveNextAsync() ? parts.Current : throw Damaged("it is truncated");
                 }
 
                 int taken = Math.Min(unread.Length, count - buffer.Length);

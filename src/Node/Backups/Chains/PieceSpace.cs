@@ -24,7 +24,7 @@ internal sealed class PieceSpace(Func<long> placeFreeBytes, Func<long> dataFreeB
         long freeBytes = placeFreeBytes();
         if (freeBytes - bytes < ReservedBytes && dataFreeBytes() - bytes < ReservedBytes)
         {
-            throw new IOException($"The disk is nearly full; its last {ReservedBytes >> 20} MiB are left to the store.");
+            throw new IOException($"The disk is nearly full, and its last {ReservedBytes >> 20} MiB are reserved for the store.");
         }
 
         _usage = new Usage(freeBytes, (_usage?.HourlyBytesAt(nowMs) ?? 0) + bytes, nowMs);

@@ -81,7 +81,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 FindingCodes.BackupFailed,
                 "Scheduled backups have a problem",
                 $"{problem}{(problem.EndsWith('.') ? "" : ".")} {DescribeLast(state)}.",
-                $"Check that {state.Place} can be written and has room. The backup is retried automatically.");
+                $"Check that {state.Place} is writable and has free space. The backup is retried automatically.");
         }
 
         if (_futureNames is [{ } latest, ..] names)
@@ -91,9 +91,10 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 FindingLevel.Warning,
                 FindingCodes.BackupInFuture,
                 "A backup is dated in the future",
-                $"{state.Place} holds {files}: this member's clock was ahead, or is behind now. "
-                + "Scheduled backups go on. Such a file does not count as the newest backup, and is not deleted.",
-                "Check the clock. If it is right, delete such files or move them away: when their date comes, they would count as new.");
+                $"{state.Place} holds {files}: this member's clock was ahead, or is behind now. Scheduled backups continue. "
+                    + "Such a file does not count as the newest backup, and is not deleted.",
+                "Check the clock. If it is correct, delete or move such files, because they would count as new backups "
+                    + "once their date arrives.");
         }
     }
 
@@ -114,16 +115,17 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 FindingLevel.Warning,
                 FindingCodes.BackupOverdue,
                 "A scheduled backup is overdue",
-                $"It was due {Units.AgeInSentence(now - state.NextAt)} ago, and has not ended. {DescribeLast(state)}.",
+                $"It was due {Units.AgeInSentence(now - state.NextAt)} ago, and has not finished. {DescribeLast(state)}.",
                 hasLeader
-                    ? $"Check that {state.Place} and the disk of this member answer. If backups take this long, choose a faster place."
-                    : "A backup waits until its member follows a leader, so solve the other findings first.");
+                    ? $"Check that {state.Place} and this member's disk are responding. "
+                        + "If backups normally take this long, choose a faster backup location."
+                    : "A member takes no backup until it has a leader, so resolve the other findings first.");
         }
     }
 
     private static string DescribeLast(BackupState state) => state.LastAt is { } lastAt
-        ? string.Create(CultureInfo.InvariantCulture, $"The last good backup is of {lastAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
-        : "There is no good backup yet";
+        ? string.Create(CultureInfo.InvariantCulture, $"The last successful backup was taken at {lastAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
+        : "There is no successful backup yet";
 
     private BackupState Plan(IReadOnlyList<NamedBackup>? listed, string? problem)
     {

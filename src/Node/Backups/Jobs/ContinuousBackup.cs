@@ -277,9 +277,11 @@ internal sealed partial class ContinuousBackup(
     [LoggerMessage(Level = LogLevel.Information, Message = "The continuous backup works again")]
     private static partial void Recovered(ILogger logger);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The last changes were not saved before the stop; the backup continues with them later: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message =
+        "The last changes were not saved before shutdown; the continuous backup resumes with them later: {Reason}")]
     private static partial void NotSavedAtStop(ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Revisions after {From} were compacted before they were saved; a full backup follows, from {To} on")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Revisions after {From} were compacted before they were saved; "
+        + "the continuous backup resumes with a full backup, from revision {To} on")]
     private static partial void GapFound(ILogger logger, long from, long to);
 }

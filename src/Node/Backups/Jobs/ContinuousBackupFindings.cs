@@ -22,16 +22,21 @@ internal static class ContinuousBackupFindings
             {
                 { Problem: { } problem, IsWithoutLeader: true } => (
                     problem.TrimEnd('.') + ".",
-                    $"First get this member a leader. If this finding stays, check that {state.Place} can be written and has room."),
+                    "This member has no leader, so resolve that first. If this finding remains, "
+                        + $"check that {state.Place} is writable and has free space."),
                 { Problem: { } problem, IsMemberBehind: true } =>
-                    (problem, "Ask the leader for the state of the backup, and check the network between it and this member."),
+                    (problem, "Check the state of the backup on the leader, and check the network between the leader and this member."),
                 { Problem: { } problem } =>
-                    (problem.TrimEnd('.') + ".", $"Check that {state.Place} can be written and has room. It is retried automatically."),
+                    (problem.TrimEnd('.') + ".",
+                        $"Check that {state.Place} is writable and has free space. The backup is retried automatically."),
                 { AwaitsFullBackup: true, IsWithoutLeader: true } =>
-                    ("This member needs a full backup to go on, and takes none without a leader.", "First get this member a leader."),
+                    ("The continuous backup needs a full backup before it can continue, and this member cannot take one without a leader.",
+                        "This member has no leader, so resolve that first. The full backup is then taken automatically."),
                 { AwaitsFullBackup: true } =>
                     ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
-                _ => ("The place accepts the changes more slowly than clients write them.", $"Check the disk or the network of {state.Place}."),
+                _ => (
+                    "The backup location accepts changes more slowly than clients write them.",
+                    $"Check the disk or the network of {state.Place}."),
             };
             string title = state.IsMemberBehind ? "The continuous backup may be behind" : "The continuous backup is behind";
             yield return new Finding(FindingLevel.Warning, FindingCodes.ContinuousBackupBehind, title, $"{cause} {state.Loss}", nextStep);
@@ -44,8 +49,10 @@ internal static class ContinuousBackupFindings
                 FindingCodes.ContinuousBackupDamaged,
                 "A file of the continuous backup is damaged",
                 $"In {state.Place}, {damaged}{(names.Count > 1 ? $" and {names.Count - 1} more" : "")} cannot be used. "
-                + (state.AwaitsFullBackup ? "Later changes cannot be restored until a full backup follows." : "The latest state does not depend on that."),
-                $"Check the disk of {state.Place} and the programs that write there. 'webetcd snapshot list' with that place shows the covered times.");
+                + (state.AwaitsFullBackup ? "Later changes cannot be restored until the next full backup." : "The latest state does not "
+                    + "depend on the damaged files."),
+                $"Check the disk of {state.Place} and any other programs that write there. "
+                    + "Run 'webetcd snapshot list' on that location to see which times can be restored.");
         }
 
         if (state.CheckProblem is { } unreadable)
@@ -55,7 +62,7 @@ internal static class ContinuousBackupFindings
                 FindingCodes.ContinuousBackupUnchecked,
                 "The continuous backup cannot be checked",
                 $"{unreadable.TrimEnd('.')}. A restore may fail in the same way.",
-                $"Check that {state.Place} can be read. It is retried automatically.");
+                $"Check that {state.Place} is readable. The verification is retried automatically.");
         }
 
         if (state.DeletionProblem is { } refusal)
@@ -64,8 +71,9 @@ internal static class ContinuousBackupFindings
                 FindingLevel.Warning,
                 FindingCodes.ContinuousBackupUndeleted,
                 "The continuous backup cannot delete its old files",
-                $"{refusal.TrimEnd('.')}. Under constant writes, 43,200 files a day stay, and listings and restores get slower.",
-                $"Allow this member to delete files in {state.Place}; in a bucket, that is s3:DeleteObject. It is retried automatically.");
+                $"{refusal.TrimEnd('.')}. Under constant writes, 43,200 files accumulate per day, which slows down listings and restores.",
+                $"Give this member permission to delete files in {state.Place}. For a bucket, that is s3:DeleteObject. "
+                    + "The deletion is retried automatically.");
         }
 
         if (state.Shortage is var (freeBytes, hourlyBytes))
@@ -75,8 +83,9 @@ internal static class ContinuousBackupFindings
                 FindingCodes.ContinuousBackupFillsDisk,
                 "The continuous backup is filling its disk",
                 $"The changes of about the last hour took {hourlyBytes >> 20} MiB, and {state.Place} has {freeBytes >> 20} MiB left.",
-                "Enlarge that disk, or keep less: changes are kept from the oldest full backup on (--backup-keep, --backup-schedule). "
-                + "A member that is down prunes no full backups, so start or remove it.");
+                "Enlarge that disk, or shorten the retention with --backup-keep or --backup-schedule: "
+                    + "changes are kept back to the oldest full backup. A member that is down does not delete its old full backups, "
+                    + "so start it or remove it.");
         }
 
         if (state.LastGap is var (from, to) && (now - to).Duration() is var age && age < GapAdviceTime)
@@ -86,8 +95,9 @@ internal static class ContinuousBackupFindings
                 FindingCodes.ContinuousBackupGap,
                 "The continuous backup has a gap",
                 $"The states from {TextOf(from)} to {TextOf(to)} UTC cannot be restored: they were compacted before they were saved, or files are missing. "
-                + (state.AwaitsFullBackup ? "A full backup follows." : "A full backup has followed."),
-                $"Keep history for longer than {state.Place} or this member may be down. 'webetcd snapshot list' with that place shows the covered times.");
+                + (state.AwaitsFullBackup ? "A new full backup will be taken." : "A new full backup has been taken since."),
+                $"Retain history for longer than the longest expected outage of {state.Place} or this member. "
+                    + "Run 'webetcd snapshot list' on that location to see which times can be restored.");
         }
     }
 

@@ -69,14 +69,16 @@ internal sealed partial class LastBackupWatch(IBackupPlace place, TimeProvider t
             yield break;
         }
 
-        string since = gone.ReplacedAt is null ? "No new backup has been saved yet." : $"A new backup followed {Units.AgeInSentence(age)} ago.";
+        string since = gone.ReplacedAt is null ? "No new backup has been saved yet." : $"A new backup was saved {Units.AgeInSentence(age)} "
+            + "ago.";
         yield return new Finding(
             age < WarningTime ? FindingLevel.Warning : FindingLevel.Advice,
             FindingCodes.BackupGone,
             "A backup has vanished",
-            $"This member has saved {gone.Name}, but {place.Address} does not have it. Earlier backups may be gone too. {since}",
-            "Unless you have changed the place, check that its volume is mounted, and that no program moves or deletes the newest backup. "
-            + "'webetcd snapshot list' with that place shows what is left.");
+            $"This member saved {gone.Name}, but the file is no longer in {place.Address}. Earlier backups may be missing too. {since}",
+            "Unless you have changed the backup location, check that its volume is mounted, "
+                + "and that no other program moves or deletes the newest backup. "
+                + "Run 'webetcd snapshot list' on that location to see which backups remain.");
     }
 
     private bool IsPast(string name) => BackupName.TimeOf(name) is { } takenAt && !WallClock.IsInFuture(takenAt, time.GetUtcNow());

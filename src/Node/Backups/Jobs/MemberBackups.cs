@@ -57,7 +57,8 @@ internal sealed class MemberBackups(
             takenAt += TimeSpan.FromSeconds(note is null ? 1 : random.Next(1, MaxSecondsPerAttempt + 1));
         }
 
-        throw new IOException($"Other backups in {Address} have the names of the next seconds.");
+        throw new IOException(
+            $"No file name is available for the backup: other backups in {Address} already use the timestamps of the next few seconds.");
     }
 
     /// <summary>Deletes the note of a backup that was not saved. If that fails, the next pruning deletes it.</summary>

@@ -232,6 +232,7 @@ internal sealed partial class PieceWriter(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot merge, check or delete files of the continuous backup; they stay: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message =
+        "Cannot merge, verify or delete files of the continuous backup, so they are kept: {Reason}")]
     private static partial void NotCleanedUp(ILogger logger, string reason);
 }

@@ -204,7 +204,8 @@ internal sealed partial class ScheduledBackups(
     [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled backup failed; retrying: {Reason}")]
     private static partial void Failed(ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot update this member's note in the place of the backups; retrying: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message =
+        "Cannot update this member's backup note in the backup location; retrying: {Reason}")]
     private static partial void NoteFailed(ILogger logger, string reason);
 }
 

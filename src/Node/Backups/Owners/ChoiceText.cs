@@ -11,16 +11,16 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags)
     private IBackupPlace Place => store.Place;
 
     public static string ExplainKeyMismatch(bool isEncrypted) => isEncrypted
-        ? "it is encrypted, and no --backup-key-file is given."
-        : "it is not encrypted, although a --backup-key-file is given.";
+        ? "it is encrypted, and no --backup-key-file was given."
+        : "it is not encrypted, although a --backup-key-file was given.";
 
     /// <summary>Says why the end of a chain may not be what the user wants, and how to get either timeline.</summary>
     public static string Explain(ChainFork fork, ChainStore store) =>
-        $"{store.AddressOf(fork.Beyond)} has revision {fork.Beyond.To.Revision}, "
-        + $"but the chain ends with revision {fork.End.To.Revision} in {store.AddressOf(fork.End)}: "
-        + "they are of different timelines, as when a clone of a data directory has run with this place. "
-        + $"That end is --at {fork.End.To.Revision}@{fork.End.To.Index}, and may be that of the clone. "
-        + "To restore the other timeline, move the file of that end away, and repeat this command.";
+        $"{store.AddressOf(fork.Beyond)} has revision {fork.Beyond.To.Revision}, but the chain ends with revision {fork.End.To.Revision} "
+            + $"in {store.AddressOf(fork.End)}: they belong to different timelines. "
+            + "This can happen when a clone of a data directory has used this backup location. "
+            + $"The end of the chain is --at {fork.End.To.Revision}@{fork.End.To.Index}, and it may be the clone's state. "
+            + "To restore the other timeline, move the file at the end of the chain out of the backup location, and repeat this command.";
 
     public DataCopy CopyOf(ChainStanding standing, ChainOffer offer)
     {
@@ -57,7 +57,7 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags)
             { IsKeyMismatch: true } => ExplainKeyMismatch(chain.Last.IsEncrypted),
             { FileProblem: { } problem } => problem,
             { End: null } => "it has no full backup.",
-            _ => "a piece is missing.",
+            _ => "a change file is missing.",
         };
         string extent = standing.End is { } end ? $"can be restored only up to revision {end.Revision}" : "cannot be restored";
         string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}, but {extent}: {reason}";
@@ -77,25 +77,25 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags)
         hasBackups ? $"No backup in {Place.Address} was compared." : $"There is no backup in {Place.Address}.");
 
     public string ExplainUnnoted(string backup) =>
-        $"{Place.AddressOf(backup)} has no note of its cluster. 'webetcd snapshot status' shows its revision.";
+        $"{Place.AddressOf(backup)} has no backup note that identifies its cluster. 'webetcd snapshot status' shows its revision.";
 
     public IEnumerable<string> ExplainReplaced(IEnumerable<ChainStanding> chains, IEnumerable<BackupStanding> backups)
     {
         foreach (ChainStanding old in chains.Where(chain => chain.IsReplaced))
         {
-            string reason = old.Successor is { } restore ? Explain(restore) : $"chain {old.Container!.Name} goes on from it";
-            yield return $"The {NameOf(old.Chain)} ends with revision {old.Chain.End.Revision}, and counts as replaced: {reason}.";
+            string reason = old.Successor is { } restore ? Explain(restore) : $"chain {old.Container!.Name} continues from it";
+            yield return $"The {NameOf(old.Chain)} ends with revision {old.Chain.End.Revision}, and is treated as superseded: {reason}.";
         }
 
         foreach (BackupStanding old in backups.Where(backup => backup.Successor is not null))
         {
-            yield return $"The full backup {AddressOf(old)} counts as replaced: {Explain(old.Successor!)}.";
+            yield return $"The full backup {AddressOf(old)} is treated as superseded: {Explain(old.Successor!)}.";
         }
     }
 
     private static string Explain(Succession succession) =>
         $"cluster {succession.Record.ClusterId:x} was restored from its revision {succession.Record.SourceRevision}. "
-        + "If that was only a test, do not go on with that cluster, and choose with 'webetcd snapshot list'";
+            + "If that restore was only a test, do not recover from that cluster, and choose a backup with 'webetcd snapshot list' instead";
 
     private string NameOf(BackupChain chain) => $"chain {chain.Name} in {Place.Address}";
 

@@ -67,7 +67,7 @@ internal sealed class NoteStore(IBackupPlace place)
             int length = await StoredBytes.ReadAsync(stored, found, cancellation);
             if (!found.AsSpan(0, length).SequenceEqual(content))
             {
-                throw new IOException($"{_files.AddressOf(name)} has other content than was written.");
+                throw new IOException($"{_files.AddressOf(name)} does not contain the data that was written to it.");
             }
         }
     }

@@ -45,8 +45,8 @@ internal static class PlaceFindings
                 FindingLevel.Warning,
                 FindingCodes.BackupFailed,
                 "The place of the backups does not answer",
-                $"This member has waited for {Units.AgeInSentence(wait)} to see the files in {place.Address}.",
-                $"Check the disk or the network of {place.Address}. The backups go on when it answers.");
+                $"This member has been waiting for {Units.AgeInSentence(wait)} to list the files in {place.Address}.",
+                $"Check the disk or the network of {place.Address}. Backups resume when it responds.");
         }
     }
 
@@ -61,17 +61,20 @@ internal static class PlaceFindings
             long ownRevision = view.Ownership.Revision;
             string difference = later.Revision > ownRevision
                 ? $"at least {later.Revision - ownRevision} more than this cluster, which was at revision {ownRevision} at the last check"
-                : "with other writes than this cluster has made since";
+                : "and they contain different writes from those that this cluster has made since";
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.BackupsHaveLostWrites,
                 LaterTitle,
-                $"In {address}, {later.Description} has revisions of this cluster up to {later.Revision}, as of {TextOf(later.At)}: {difference}. "
-                + "The cluster was forced from an older member, or its disks were set back, or a clone of a data directory has run with this place. "
-                + "These backups are never deleted automatically.",
-                $"{RecoverySteps.Doctor} compares both, and prints the steps. A restore drops the writes that only this cluster has. "
-                + "To go on with this cluster, move those backups to another place: the full backups that this finding names, "
-                + $"and the files in the folder '{ChainStore.Folder}' that begin with the name of their chain.")
+                $"In {address}, {later.Description} has revisions of this cluster up to {later.Revision}, as of {TextOf(later.At)}: "
+                    + $"{difference}. Either the cluster was restarted with --force-new-cluster from a member that was behind, "
+                    + "or its disks were rolled back, or a clone of a data directory has used this backup location. "
+                    + "These backups are never deleted automatically.",
+                $"Run {RecoverySteps.Doctor}, which compares the cluster with the backups and prints a recovery plan. "
+                    + "A restore discards the writes that only this cluster has. "
+                    + "To keep this cluster's data instead, move those backups to another location: "
+                    + $"the full backups that this finding names, and the files in the '{ChainStore.Folder}' folder whose names begin with "
+                    + "the name of their chain.")
             {
                 IsNotifiedAtOnce = true,
             };
@@ -86,12 +89,12 @@ internal static class PlaceFindings
                 FindingLevel.Warning,
                 FindingCodes.BackupsOfLostCluster,
                 NewClusterTitle,
-                $"This cluster was founded empty, but {address} holds data that another cluster has saved, as of {TextOf(lost.At)}. "
-                + "Its data directories may be lost or not mounted. This cluster never deletes those backups.",
-                "To get that data back, stop all members, and mount their data directories. "
-                + "Or restore each into an empty one, adding the member's --data-dir, --wal-dir, --name and cluster flags: "
-                + $"webetcd snapshot restore {lost.Arguments}{commandFlags}\n"
-                + "If the data is not needed, move those backups away or give this cluster another --backup-dir.");
+                $"This cluster was bootstrapped empty, but {address} holds data that another cluster saved, as of {TextOf(lost.At)}. "
+                    + "The original data directories may be lost or not mounted. This cluster never deletes those backups.",
+                "To get that data back, stop all members, and mount their original data directories. "
+                    + "Or restore each member into an empty directory with this command, adding the member's --data-dir, --wal-dir, "
+                    + $"--name and cluster flags: webetcd snapshot restore {lost.Arguments}{commandFlags}\n"
+                    + "If the data is not needed, move those backups away or give this cluster another --backup-dir.");
         }
 
         ForeignState? live = states.Where(state => IsLive(view, state, now)).MaxBy(state => state.At);
@@ -101,10 +104,11 @@ internal static class PlaceFindings
                 FindingLevel.Warning,
                 FindingCodes.BackupPlaceShared,
                 SharedTitle,
-                $"Another cluster has saved {live.Description} in {address} at {TextOf(live.At)}, while this cluster used that place too. "
-                + "Neither deletes the other's backups, but a restore could take the wrong ones.",
-                "Give each cluster a --backup-dir of its own; look for a test cluster with this cluster's flags. "
-                + "This finding ends a day after the other cluster's last write, or when its backups are moved away.");
+                $"Another cluster saved {live.Description} in {address} at {TextOf(live.At)}, "
+                    + "while this cluster was using the same backup location. "
+                    + "Neither cluster deletes the other's backups, but a restore could pick the wrong ones.",
+                "Give each cluster its own --backup-dir. A common cause is a test cluster that was started with this cluster's flags. "
+                    + "This finding clears a day after the other cluster's last write, or when its backups are moved away.");
         }
 
         IReadOnlyList<NamedBackup> named = PruningRules.BackupsNamed(view.Ownership, view.Prefixes);
@@ -115,10 +119,11 @@ internal static class PlaceFindings
                 FindingLevel.Advice,
                 FindingCodes.ForeignBackupsKept,
                 KeptTitle,
-                $"{address} holds backups that this cluster did not make, or cannot prove to have made. "
-                + $"The newest is {newest.Description}, of {TextOf(newest.At)}. They are never deleted automatically.",
-                "They may have writes that this cluster lacks; 'webetcd snapshot list' with that place shows whose they are, and their revisions. "
-                + $"If you do not need those, delete them, and the files in the folder '{ChainStore.Folder}' that begin with the name of their chain.");
+                $"{address} holds backups that this cluster did not create, or cannot verify as its own. "
+                    + $"The newest is {newest.Description}, from {TextOf(newest.At)}. They are never deleted automatically.",
+                "They may contain writes that this cluster lacks. Run 'webetcd snapshot list' on that location to see their cluster and "
+                    + $"revisions. If you do not need them, delete them, together with the files in the '{ChainStore.Folder}' folder whose "
+                    + "names begin with the name of their chain.");
         }
 
         if (named.FirstOrDefault(backup => backup is { Owner: Owner.Own, IsCut: true }) is { } cut)
@@ -127,8 +132,8 @@ internal static class PlaceFindings
                 FindingLevel.Warning,
                 FindingCodes.BackupCut,
                 CutTitle,
-                $"{view.Place.AddressOf(cut.File.Name)} has another size than it was saved with. It does not count as a backup.",
-                $"Check the disk of {address} and the programs that write there, then delete the file.");
+                $"The size of {view.Place.AddressOf(cut.File.Name)} has changed since it was saved, so it no longer counts as a backup.",
+                $"Check the disk of {address} and any other programs that write there, and then delete the file.");
         }
     }
 

@@ -46,7 +46,7 @@ internal sealed class MissingMemberAdvice(EtcdStateMachine stateMachine, PeerVie
         }
 
         // A member that runs out of memory while it loads its store has not published its limit, so the known one may be outdated.
-        string hint = $"If a member has ended with \"out of memory\", raise its memory limit to {neededBytes >> 20} MiB or more.";
+        string hint = $"If a member has exited with \"out of memory\", raise its memory limit to {neededBytes >> 20} MiB or more.";
         return neededBytes > Ceilings.MinLimitBytes ? finding with { NextStep = $"{finding.NextStep} {hint}" } : finding;
     }
 

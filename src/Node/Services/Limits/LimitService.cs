@@ -62,8 +62,8 @@ internal sealed class LimitService(
         { Folder.IsEmpty: true } => "name a folder; the limit for all keys is --quota-backend-bytes",
         { Folder.Length: > FolderLimit.MaxFolderBytes } => $"the name of a folder with a limit has at most {FolderLimit.MaxFolderBytes} bytes",
         { MaxBytes: < 0 or > SizeText.MaxBytes } => "the limit of bytes must be between 0 and 1024 TiB",
-        { MaxWritesPerSecond: < 0 or > FolderLimit.MaxRate } => $"the writes a second must be between 0 and {FolderLimit.MaxRate}",
-        { MaxBytes: 0, MaxWritesPerSecond: 0 } => "a limit needs bytes, writes a second, or both",
+        { MaxWritesPerSecond: < 0 or > FolderLimit.MaxRate } => $"the writes per second must be between 0 and {FolderLimit.MaxRate}",
+        { MaxBytes: 0, MaxWritesPerSecond: 0 } => "a limit needs bytes, writes per second, or both",
         _ => null,
     };
 

@@ -66,7 +66,7 @@ public sealed class UnfinishedRunTests : IAsyncDisposable
         LimitRow limit = new() { Folder = ByteString.CopyFromUtf8("/new/"), MaxWritesPerSecond = 20 };
         _context.RunLog.Limits = FakeRunLog.Small with { RatesOf = _ => [limit] };
         string steps = _context.Open<KeysPage>(Rename).WaitForElement(".bulk__steps").TextContent;
-        Assert.StartsWith("The folder /new/ is limited to 20 writes a second.", steps, StringComparison.Ordinal);
+        Assert.StartsWith("The folder /new/ is limited to 20 writes per second.", steps, StringComparison.Ordinal);
     }
 
     [Fact]

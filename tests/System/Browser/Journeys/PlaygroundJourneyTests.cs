@@ -235,7 +235,7 @@ public sealed partial class PlaygroundJourneyTests(ChromiumFixture chromium)
 
         await visit.StartLessonAsync("Damage a disk");
         ILocator healing = visit.Page.Locator(".lessons__healing");
-        await Expect(healing).ToContainTextAsync("a person must decide");
+        await Expect(healing).ToContainTextAsync("automatic replacement has stopped");
         await Expect(visit.Page.Locator(".replay__now .node[data-damaged]")).ToContainTextAsync("damaged data");
         await visit.ShootAsync("person");
         await visit.Window.AssertCleanAsync("a damaged member waits");

@@ -74,7 +74,7 @@ internal static class ServiceProblems
         if (error == EtcdErrors.InvalidAuthToken)
         {
             const string Cause = "The token is invalid, revoked, expired, signed out, or from before a restore.";
-            return new Problem(401, "bad_token", $"{Cause} Get a new one on the page Access, or at /api/v1/tokens.");
+            return new Problem(401, "bad_token", $"{Cause} Get a new one on the Access page, or at /api/v1/tokens.");
         }
 
         if (error == EtcdErrors.AuthOldRevision)
