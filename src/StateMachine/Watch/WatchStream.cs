@@ -41,7 +41,7 @@ public sealed class WatchStream : IDisposable
     internal Dictionary<long, Watcher> Watchers { get; } = [];
 
     /// <summary>Watchers that are behind while the sink is full. No history is read for them until the sink has space.</summary>
-    internal List<Watcher> ParkedWatchers { get; } = [];
+    internal Queue<Watcher> ParkedWatchers { get; } = new();
 
     internal bool IsBlocked => !Outbox.IsEmpty;
 
@@ -173,7 +173,7 @@ public sealed class WatchStream : IDisposable
     }
 }
 
-/// <summary>The open streams, and the streams whose sink is full. Guarded by the store's lock.</summary>
+/// <summary>The open streams, and those with a full sink or with parked watchers. Guarded by the store's lock.</summary>
 internal sealed class WatchStreams
 {
     private readonly HashSet<WatchStream> _openStreams = [];
@@ -204,8 +204,7 @@ internal sealed class WatchStreams
     /// <summary>Returns false if the stream was blocked already.</summary>
     public bool Block(WatchStream stream) => _blockedStreams.Add(stream);
 
-    /// <summary>Returns false if the stream was not blocked.</summary>
-    public bool Unblock(WatchStream stream) => _blockedStreams.Remove(stream);
+    public void Unblock(WatchStream stream) => _blockedStreams.Remove(stream);
 
     public WatchStatistics Statistics(int watchers, int synced, long publishedRevision) =>
         new(_openStreams.Count, watchers, watchers - synced, _blockedStreams.Count, _events.Pending, _events.Sent, publishedRevision);

@@ -17,6 +17,12 @@ public sealed class WatchableStore
 {
     private const int StatisticsPatienceMs = 200;
 
+    /// <summary>
+    /// Most parked watchers of a stream that one flush resumes. Those whose responses do not fit into the sink are parked again, so
+    /// without a limit, the work would grow with the square of their number.
+    /// </summary>
+    private const int MaxResumedWatchers = 256;
+
     private readonly Lock _gate = new();
     private readonly Lock _statisticsGate = new();
     private readonly SyncedWatchers _synced;
@@ -114,7 +120,7 @@ public sealed class WatchableStore
         return isAnyBehind;
     }
 
-    /// <summary>Offers waiting responses to all sinks that were full. Returns true if a sink is still full, or memory still short.</summary>
+    /// <summary>Offers waiting responses to all sinks that were full. Returns true if responses or watchers still wait.</summary>
     public bool RetryVictims()
     {
         WatchStream[] blocked;
@@ -313,16 +319,17 @@ public sealed class WatchableStore
                 }
             }
 
-            isBlocked = stream.IsBlocked;
             stream.BacklogCount = stream.Outbox.Count;
-            if (!isBlocked && _streams.Unblock(stream))
+            for (int i = 0; i < MaxResumedWatchers && !stream.IsBlocked && stream.ParkedWatchers.TryDequeue(out Watcher? parked); i++)
             {
-                foreach (Watcher watcher in stream.ParkedWatchers)
-                {
-                    AssignToGroup(watcher);
-                }
+                AssignToGroup(parked);
+            }
 
-                stream.ParkedWatchers.Clear();
+            // While watchers are parked, RetryVictims must come back to the stream.
+            isBlocked = stream.IsBlocked || stream.ParkedWatchers.Count > 0;
+            if (!isBlocked)
+            {
+                _streams.Unblock(stream);
             }
         }
 
@@ -409,7 +416,7 @@ public sealed class WatchableStore
         else if (watcher.Stream.IsBlocked)
         {
             watcher.State = WatcherState.Unsynced;
-            watcher.Stream.ParkedWatchers.Add(watcher);
+            watcher.Stream.ParkedWatchers.Enqueue(watcher);
         }
         else
         {

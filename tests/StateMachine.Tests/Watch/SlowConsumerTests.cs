@@ -248,6 +248,39 @@ public sealed class SlowConsumerTests
         Assert.Equal(puts, world.Sink.Take().SelectMany(response => response.Events).Select(change => change.Kv.ModRevision));
     }
 
+    /// <summary>Allocations stand for the work, because they do not depend on the machine's speed.</summary>
+    [Theory]
+    [InlineData(128)]
+    [InlineData(int.MaxValue)]
+    public void The_work_for_a_streams_parked_watchers_grows_with_their_number(int room)
+    {
+        long few = BytesToCatchUp(4000);
+        Assert.InRange(BytesToCatchUp(16_000), few, 8 * few);
+
+        long BytesToCatchUp(int watchers)
+        {
+            var world = new WatchWorld(streamOptions: new WatchStreamOptions { MaxKeptBytes = 1000 });
+            for (int i = 0; i < watchers; i++)
+            {
+                world.Watch(Request("a"));
+            }
+
+            world.Sink.Room = 0;
+            world.Put("a");
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            for (bool hasWork = true; hasWork;)
+            {
+                world.Sink.Room = room;
+                hasWork = world.Store.RetryVictims();
+                hasWork |= world.Store.FeedUnsynced(10) || world.Stream.Backlog > 0;
+            }
+
+            long bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            Assert.Equal(Enumerable.Range(0, watchers), world.Sink.Take().Select(response => (int)response.WatchId).Order());
+            return bytes;
+        }
+    }
+
     [Fact]
     public void The_inspector_sees_where_each_watcher_is()
     {
