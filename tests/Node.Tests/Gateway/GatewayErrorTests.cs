@@ -45,11 +45,14 @@ public sealed class GatewayErrorTests
         Assert.Null(server.KeyValue.LastRequest);
     }
 
-    [Fact]
-    public async Task An_unexpected_failure_is_reported_without_details()
+    /// <summary>A stream that the client has reset also causes an <see cref="IOException"/>, but is no failure.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_unexpected_failure_is_reported_without_details(bool isOfDisk)
     {
         await using GatewayServer server = await GatewayServer.StartAsync();
-        server.KeyValue.Before = (_, _) => throw new InvalidOperationException("secret detail");
+        server.KeyValue.Before = (_, _) => throw (isOfDisk ? (Exception)new IOException("secret") : new InvalidOperationException("secret"));
         HttpResponseMessage answer = await server.PostAsync("/v3/kv/range", Key);
         Assert.Equal(HttpStatusCode.InternalServerError, answer.StatusCode);
         Assert.DoesNotContain("secret", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);

@@ -29,6 +29,11 @@ internal static class GatewayFailure
             return null;
         }
 
+        if (exception is IOException && IsBodyAborted(http))
+        {
+            return null;
+        }
+
         if (exception is OperationCanceledException)
         {
             return call switch
@@ -41,6 +46,23 @@ internal static class GatewayFailure
 
         GatewayLog.CallFailed(logger, exception, http.Request.Path);
         return Internal;
+    }
+
+    /// <summary>
+    /// When an HTTP/2 stream is reset, the body's reader can throw before <see cref="HttpContext.RequestAborted"/> is cancelled. Kestrel
+    /// throws a plain <see cref="IOException"/>, as a disk does, but from then on also in every other method of the reader.
+    /// </summary>
+    private static bool IsBodyAborted(HttpContext http)
+    {
+        try
+        {
+            http.Request.BodyReader.CancelPendingRead();
+            return false;
+        }
+        catch (IOException)
+        {
+            return true;
+        }
     }
 }
 
