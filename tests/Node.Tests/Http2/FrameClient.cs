@@ -57,6 +57,15 @@ internal sealed class FrameClient : IAsyncDisposable
         await _stream.WriteAsync(frame);
     }
 
+    /// <summary>Sends bytes that need not be a whole frame.</summary>
+    public Task SendBytesAsync(ReadOnlyMemory<byte> bytes) => _stream.WriteAsync(bytes).AsTask().Soon();
+
+    /// <summary>Closes the client's side of the TCP connection.</summary>
+    public void StopSending() => _socket.Shutdown(SocketShutdown.Send);
+
+    /// <summary>Resets the TCP connection, as the system does for a client that is killed.</summary>
+    public void Cut() => _socket.Close(timeout: 0);
+
     /// <summary>Begins a gRPC call; its message follows as data.</summary>
     public Task CallAsync(int streamId, string path, byte flags = Http2Flags.EndHeaders) =>
         SendAsync(Http2FrameType.Headers, flags, streamId, Header((":method", "POST"), (":scheme", "http"), (":path", path), ("content-type", "application/grpc"), ("te", "trailers")));
