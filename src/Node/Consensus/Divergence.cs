@@ -87,10 +87,12 @@ internal sealed partial class Divergence(DamageMark mark, DriverInbox inbox, Con
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "This member is on another timeline than the cluster: {Reason}. It serves no clients, and keeps its data, which may have the newest "
-            + "writes. Delete nothing, and run 'webetcd doctor'")]
+            + "writes. Do not delete any data, and run 'webetcd doctor'")]
     private partial void Stops(string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The disk has refused the note of that stop. Copy the data directory before this member restarts")]
+    [LoggerMessage(
+        Level = LogLevel.Error,
+        Message = "Cannot record on disk that this member has stopped serving. Copy the data directory before this member restarts")]
     private partial void IsNotNoted();
 }
 

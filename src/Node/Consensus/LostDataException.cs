@@ -33,11 +33,13 @@ internal sealed class LostDataException : IOException
     public static LostDataException OfTwoFoundings(
         ulong memberId, string name, string dataDirectory, string ownCopy, string peerName, string peerCopy, bool isRestored) => new(
         $"member {memberId:x} ({name}) has already been bootstrapped with another data directory, says {peerName}. "
-        + "So the cluster was founded twice, for example while its volumes were not mounted, and either founding may have the data that you need. "
+        + "So the cluster was bootstrapped twice, for example while its volumes were not mounted, "
+        + "and either of the two clusters may have the data that you need. "
         + $"{name} has: {ownCopy}. {peerName} has: {(peerCopy.Length > 0 ? peerCopy : "not known")}. "
         + (isRestored ? RestoreAdvice : "")
-        + "Delete nothing. Stop all members, and start each with its directory of the right founding. If one of those is lost, "
-        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, and prints the steps.");
+        + "Do not delete any data. Stop all members, and start each with its data directory from the cluster that you want to keep. "
+        + "If one of those directories is lost, "
+        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, and prints a plan.");
 
     /// <summary>How to replace a member that has lost its data, as the end of a sentence.</summary>
     public static string Replacement(ulong memberId, string name, IReadOnlyList<string> peerUrls) =>

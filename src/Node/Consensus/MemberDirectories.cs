@@ -96,8 +96,9 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
                 + $"Otherwise {LostDataException.Replacement(member.Id, member.Name, member.PeerUrls)}")
             : ($"{name} has the data of another founding",
                 "It started with a data directory that has served in another cluster with the same names, so this node ignores it. "
-                + "That happens if the cluster was founded again while its volumes were not mounted. Either founding may have the data that you need.",
-                $"Delete nothing. Compare both on the machine of {name}: 'webetcd doctor --data-dir DIRECTORY --endpoints URLS'.");
+                + "That happens if the cluster was bootstrapped again while its volumes were not mounted. "
+                + "Either of the two clusters may have the data that you need.",
+                $"Do not delete any data. Compare both on the machine of {name}: 'webetcd doctor --data-dir DIRECTORY --endpoints URLS'.");
         return new Finding(FindingLevel.Warning, FindingCodes.MemberLostData, title, cause, nextStep) { Subject = name };
     }
 

@@ -69,8 +69,8 @@ public sealed class NewestCopyTests : ClusterTest
         Directory.Move(directory[real.Name], real.DataDirectory);
         cluster.Launch(real);
 
-        await Eventually.PrintedAsync("the cluster was founded twice", () => cluster.Output);
-        string line = cluster.Output.Split('\n').First(text => text.Contains("founded twice", StringComparison.Ordinal));
+        await Eventually.PrintedAsync("the cluster was bootstrapped twice", () => cluster.Output);
+        string line = cluster.Output.Split('\n').First(text => text.Contains("bootstrapped twice", StringComparison.Ordinal));
         Assert.Contains($"{real.Name} has: revision 4,", line, StringComparison.Ordinal);
         Assert.Contains($"{cluster.Members[1].Name} has: revision 1,", line, StringComparison.Ordinal);
         Assert.DoesNotContain("empty data directory", cluster.Output, StringComparison.Ordinal);
