@@ -283,7 +283,7 @@ internal sealed class HistoryFeed(
 
         if (watcher.Stream.IsBlocked)
         {
-            watcher.Stream.ParkedWatchers.Enqueue(watcher);
+            watcher.Stream.ParkedWatchers.Add(watcher);
             return false;
         }
 
@@ -450,7 +450,7 @@ internal sealed class HistoryFeed(
                 if (watcher.Stream.IsBlocked)
                 {
                     _passWatchers.Remove(watcher);
-                    watcher.Stream.ParkedWatchers.Enqueue(watcher);
+                    watcher.Stream.ParkedWatchers.Add(watcher);
                     continue;
                 }
 

@@ -40,8 +40,7 @@ public sealed class WatchStream : IDisposable
 
     internal Dictionary<long, Watcher> Watchers { get; } = [];
 
-    /// <summary>Watchers that are behind while the sink is full. No history is read for them until the sink has space.</summary>
-    internal Queue<Watcher> ParkedWatchers { get; } = new();
+    internal ParkedWatchers ParkedWatchers { get; } = new();
 
     internal bool IsBlocked => !Outbox.IsEmpty;
 
@@ -131,8 +130,8 @@ public sealed class WatchStream : IDisposable
     public void PrepareResume() => _store.PrepareResume(this);
 
     /// <summary>
-    /// Offers waiting responses to the sink again. Returns true if responses are still waiting. Call it when the sink has space. It is cheap if no response is
-    /// waiting.
+    /// Offers waiting responses to the sink again. Returns true if responses or parked watchers still wait.
+    /// Call it when the sink has space. It is cheap if no response is waiting.
     /// </summary>
     public bool Flush() => Backlog > 0 && _store.Flush(this);
 

@@ -17,12 +17,6 @@ public sealed class WatchableStore
 {
     private const int StatisticsPatienceMs = 200;
 
-    /// <summary>
-    /// Most parked watchers of a stream that one flush resumes. Those whose responses do not fit into the sink are parked again, so
-    /// without a limit, the work would grow with the square of their number.
-    /// </summary>
-    private const int MaxResumedWatchers = 256;
-
     private readonly Lock _gate = new();
     private readonly Lock _statisticsGate = new();
     private readonly SyncedWatchers _synced;
@@ -320,13 +314,13 @@ public sealed class WatchableStore
             }
 
             stream.BacklogCount = stream.Outbox.Count;
-            for (int i = 0; i < MaxResumedWatchers && !stream.IsBlocked && stream.ParkedWatchers.TryDequeue(out Watcher? parked); i++)
+            foreach (Watcher parked in stream.IsBlocked ? [] : stream.ParkedWatchers.TakeBatch())
             {
                 AssignToGroup(parked);
             }
 
             // While watchers are parked, RetryVictims must come back to the stream.
-            isBlocked = stream.IsBlocked || stream.ParkedWatchers.Count > 0;
+            isBlocked = stream.IsBlocked || !stream.ParkedWatchers.IsEmpty;
             if (!isBlocked)
             {
                 _streams.Unblock(stream);
@@ -416,7 +410,7 @@ public sealed class WatchableStore
         else if (watcher.Stream.IsBlocked)
         {
             watcher.State = WatcherState.Unsynced;
-            watcher.Stream.ParkedWatchers.Enqueue(watcher);
+            watcher.Stream.ParkedWatchers.Add(watcher);
         }
         else
         {

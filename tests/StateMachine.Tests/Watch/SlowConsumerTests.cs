@@ -282,6 +282,29 @@ public sealed class SlowConsumerTests
     }
 
     [Fact]
+    public void Parked_watchers_need_few_passes_over_the_history_while_the_sink_has_room()
+    {
+        const int Watchers = 16_000;
+        var world = new WatchWorld(streamOptions: new WatchStreamOptions { MaxKeptBytes = 1000 });
+        for (int i = 0; i < Watchers; i++)
+        {
+            world.Watch(Request("a"));
+        }
+
+        world.Sink.Room = 0;
+        world.Put("a");
+        world.Sink.Room = int.MaxValue;
+        int passes = 0;
+        while (world.Store.RetryVictims() | world.Store.FeedUnsynced(10))
+        {
+            passes++;
+        }
+
+        Assert.Equal(Watchers, world.Sink.Take().Select(response => response.WatchId).Distinct().Count());
+        Assert.InRange(passes, 1, 16);
+    }
+
+    [Fact]
     public void The_inspector_sees_where_each_watcher_is()
     {
         var world = new WatchWorld();
