@@ -23,6 +23,10 @@ internal sealed class Resignation(ConsensusState state, IPeerTransport peers, Mo
 
     private long _resignedAtMs;
     private int _delayTimeouts;
+    private volatile bool _isRepeated;
+
+    /// <summary>Whether the last resignation came within the period of an earlier one. Any thread may read it.</summary>
+    public bool IsRepeated => _isRepeated;
 
     /// <summary>Any thread may read it.</summary>
     public TimeSpan ElectionTimeout => TimeSpan.FromMilliseconds(options.ElectionTimeoutMs);
@@ -30,6 +34,7 @@ internal sealed class Resignation(ConsensusState state, IPeerTransport peers, Mo
     /// <summary>Call only on a leader that is not the sole voter.</summary>
     public void Resign(RaftNode node, TimeSpan commitDelay)
     {
+        _isRepeated = state.Resignation is not null;
         _resignedAtMs = clock.NowMs;
         state.Resignation = new ResignationView { Term = node.HardState.Term, Delay = commitDelay };
         node.Resign();

@@ -20,6 +20,9 @@ internal class HandoverRules(bool isOn)
     /// <summary>How long a cause must have lasted.</summary>
     public const long MinSlowMs = 5_000;
 
+    /// <summary>The same for a slow disk that delays no client yet. A hiccup must not leave the cluster with a worse leader.</summary>
+    public const long MinHarmlessMs = 30_000;
+
     /// <summary>Time between two handovers of one member for distance. A router that other traffic fills delays every ping, as distance does.</summary>
     public const long DistancePauseMs = 3_600_000;
 
@@ -51,7 +54,8 @@ internal class HandoverRules(bool isOn)
 
         // If the other member does not take over, the next attempt waits as long as a new leader would.
         HandoverMemory afterHandover = memory with { NextHandoverMs = facts.NowMs + MinTermMs };
-        if (mayBegin && facts.NowMs - memory.SlowDiskSinceMs >= MinSlowMs && FindFasterDisk(facts, distances) is { } forDisk)
+        long minSlowDiskMs = facts.Own.Raft.IsHeldByDisk ? MinSlowMs : MinHarmlessMs;
+        if (mayBegin && facts.NowMs - memory.SlowDiskSinceMs >= minSlowDiskMs && FindFasterDisk(facts, distances) is { } forDisk)
         {
             return new HandoverDecision(afterHandover, forDisk, Report: null);
         }
@@ -224,6 +228,9 @@ internal class HandoverRules(bool isOn)
 internal sealed record HandoverFacts(long NowMs, RaftStatus Raft, bool IsByTransfer, MemberView Own, IReadOnlyList<MemberView> Others)
 {
     public ulong Term => Raft.HardState.Term;
+
+    /// <inheritdoc cref="Consensus.Resignation.IsRepeated"/>
+    public bool IsResignationRepeated { get; init; }
 
     public MemberView? FindView(ulong member) => member == Raft.Id ? Own : Others.FirstOrDefault(view => view.MemberId == member);
 }

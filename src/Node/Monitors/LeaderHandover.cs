@@ -116,6 +116,9 @@ internal sealed class LeaderHandover(
         }
 
         MemberView[] others = [.. raft.Progress.Where(member => member.Id != raft.Id).Select(member => findView(member.Id)).OfType<MemberView>()];
-        return new HandoverFacts(clock.NowMs, raft, state.TransferTerm == raft.HardState.Term, getOwnView(), others);
+        return new HandoverFacts(clock.NowMs, raft, state.TransferTerm == raft.HardState.Term, getOwnView(), others)
+        {
+            IsResignationRepeated = resignation.IsRepeated,
+        };
     }
 }

@@ -15,7 +15,7 @@ namespace WebEtcd.Node.Monitors;
 /// <param name="isOn">The value of --auto-leader-moves. If it is false, the rules only report.</param>
 internal class ResignationRules(bool isOn)
 {
-    /// <summary>How long commits must be late before a doubtful resignation: after a follower's absence, or beyond the budget.</summary>
+    /// <summary>How long commits must be late before a doubtful resignation: after a follower's absence, a repeated one, or one beyond the budget.</summary>
     private const int PatienceSeconds = 30;
 
     /// <summary>A value of 1 MB needs up to three seconds over a link of 30 ms that loses 1 % of its packets.</summary>
@@ -104,10 +104,12 @@ internal class ResignationRules(bool isOn)
     /// <summary>
     /// Only a minority resigns within one period: if more voters have bad links, every quorum has one. A distant leader may exceed that
     /// after lasting lateness, because it may have replaced a healthy one. A near leader may not: under overload, the distant voter would be next.
+    /// A member that leads again may also resign once more after lasting lateness, because a voter may have missed the election.
     /// </summary>
     protected virtual bool HasBudget(HandoverFacts facts, ulong[] voters, bool hasLasted) =>
-        !HasResigned(facts, facts.Raft.Id)
-        && voters.Count(voter => MayHaveResigned(facts, voter)) < ((voters.Length - 1) / 2) + (hasLasted && IsDistant(facts, voters) ? 1 : 0)
+        (!HasResigned(facts, facts.Raft.Id) || (hasLasted && !facts.IsResignationRepeated))
+        && voters.Count(voter => voter != facts.Raft.Id && MayHaveResigned(facts, voter))
+            < ((voters.Length - 1) / 2) + (hasLasted && IsDistant(facts, voters) ? 1 : 0)
         && !voters.Any(voter => HasResigned(facts, voter) && ResignationAge(facts, voter) > MaxSpread);
 
     private static bool IsDistant(HandoverFacts facts, ulong[] voters)
@@ -122,7 +124,7 @@ internal class ResignationRules(bool isOn)
 
     /// <summary>Under overload, the view that reports how the previous leader ended may never arrive.</summary>
     private static bool MayHaveResigned(HandoverFacts facts, ulong voter) =>
-        HasResigned(facts, voter) || (voter != facts.Raft.Id && facts.FindView(voter) is null or { Raft.Role: "leader" });
+        HasResigned(facts, voter) || facts.FindView(voter) is null or { Raft.Role: "leader" };
 
     private static bool IsActiveWithFastDisk(HandoverFacts facts, ulong voter) =>
         facts.Raft.Progress.Any(member => member.Id == voter && member.RecentActive)

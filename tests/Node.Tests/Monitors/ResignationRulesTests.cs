@@ -14,6 +14,7 @@ public sealed class ResignationRulesTests
 
     private ResignationRules _rules = new(isOn: true);
     private ResignationMemory _memory = new();
+    private bool _isRepeated;
     private ulong _term = 4;
     private ulong _match = Commit;
     private ProgressState _stateOfThird = ProgressState.Replicate;
@@ -148,7 +149,7 @@ public sealed class ResignationRulesTests
     [Theory]
     [InlineData(3, new[] { 2 }, 0, LateCommitsState.Resigning)]
     [InlineData(3, new[] { 2 }, 4, LateCommitsState.BudgetSpent)]
-    [InlineData(3, new[] { 1 }, 0, LateCommitsState.BudgetSpent)]
+    [InlineData(3, new[] { 1, 2 }, 0, LateCommitsState.Resigning)]
     [InlineData(3, new[] { 2, 3 }, 0, LateCommitsState.BudgetSpent)]
     [InlineData(5, new[] { 2, 3 }, 0, LateCommitsState.Resigning)]
     [InlineData(5, new[] { 2, 3, 4 }, 0, LateCommitsState.BudgetSpent)]
@@ -159,6 +160,21 @@ public sealed class ResignationRulesTests
         Assert.Equal(LateCommitsState.BudgetSpent, Decide(views));
         Assert.Equal(LateCommitsState.BudgetSpent, Decide(views, passed: 29));
         Assert.Equal(expected, Decide(views, passed: 1));
+    }
+
+    [Theory]
+    [InlineData(new[] { 1 }, 1, false, LateCommitsState.Resigning)]
+    [InlineData(new[] { 1 }, 1, true, LateCommitsState.BudgetSpent)]
+    [InlineData(new[] { 1 }, 4, false, LateCommitsState.BudgetSpent)]
+    [InlineData(new[] { 1, 2 }, 1, false, LateCommitsState.BudgetSpent)]
+    public void A_member_that_leads_again_resigns_once_more_after_30_late_seconds(
+        int[] resigned, int minutes, bool isRepeated, LateCommitsState expected)
+    {
+        _isRepeated = isRepeated;
+        var raft = new RaftView { Resignation = new ResignationView { Age = TimeSpan.FromMinutes(minutes) } };
+        MemberView[] views = [.. WithLeaderAt(1, voters: 3).Select((view, i) => resigned.Contains(i + 1) ? view with { Raft = raft } : view)];
+        Assert.Equal(LateCommitsState.BudgetSpent, Decide(views, passed: 30));
+        Assert.Equal(expected, Decide(views));
     }
 
     [Fact]
@@ -217,7 +233,7 @@ public sealed class ResignationRulesTests
         MemberProgress[] progress = Array.ConvertAll(views, view => new MemberProgress(
             view.MemberId, view.MemberId == 3 ? _stateOfThird : ProgressState.Replicate, _match, LastIndex + 1, view.IsLearner, true, 3));
         var raft = new RaftStatus(1, new HardState(_term, 1, Commit), new SoftState(1, RaftRole.Leader), Commit, LastIndex, 0, new ConfState(), progress);
-        var facts = new HandoverFacts(0, raft, IsByTransfer: false, views[0], views[1..]);
+        var facts = new HandoverFacts(0, raft, IsByTransfer: false, views[0], views[1..]) { IsResignationRepeated = _isRepeated };
         LateCommitsState? state = null;
         for (int i = 0; i < passed; i++)
         {

@@ -52,17 +52,25 @@ public sealed class SlowDiskHandoverTests : IDisposable
         Assert.Equal(1, HandoversIn(seconds: 5));
     }
 
-    [Fact]
-    public void The_disk_must_be_slow_for_some_seconds()
+    [Theory]
+    [InlineData(true, 5)]
+    [InlineData(false, 30)]
+    public void The_disk_must_be_slow_for_longer_if_no_write_waits_for_it(bool isHeld, int seconds)
     {
+        void SlowDown()
+        {
+            Set(1, syncMs: 480);
+            _views[1] = _views[1] with { Raft = new RaftView { IsHeldByDisk = isHeld } };
+        }
+
         Set(1, syncMs: 1);
         Assert.Equal(0, HandoversIn(seconds: 60));
-        Set(1, syncMs: 480);
-        Assert.Equal(0, HandoversIn(seconds: 5));
+        SlowDown();
+        Assert.Equal(0, HandoversIn(seconds));
         Set(1, syncMs: 1);
         Assert.Equal(0, HandoversIn(seconds: 1));
-        Set(1, syncMs: 480);
-        Assert.Equal(0, HandoversIn(seconds: 5));
+        SlowDown();
+        Assert.Equal(0, HandoversIn(seconds));
         Assert.Equal(1, HandoversIn(seconds: 2));
     }
 

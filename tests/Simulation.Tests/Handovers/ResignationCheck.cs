@@ -5,14 +5,14 @@ namespace WebEtcd.Simulation.Tests.Handovers;
 
 /// <summary>
 /// The invariant of resignations, judged by the true state of the world. A leader resigns only if its appends have lately
-/// waited in a backlog, and a quorum of the other voters has lately run. In ten minutes, a process resigns at most once,
-/// only a minority of the voters and one more do, and no automatic handover picks such a process.
+/// waited in a backlog, and a quorum of the other voters has lately run. In ten minutes, only a minority of the voters
+/// and one more resign, each of them at most twice, and no automatic handover picks such a process.
 /// </summary>
 internal sealed class ResignationCheck
 {
     private const long PeriodUs = 598 * WorldSettings.Second;
 
-    /// <summary>The resignation beyond a minority comes at least this long after the first one.</summary>
+    /// <summary>A repeated resignation, and the one beyond a minority, come at least this long after the first one.</summary>
     private const long PatienceUs = 30 * WorldSettings.Second;
 
     /// <summary>The time in which a backlog drains, or a view reports a lost link.</summary>
@@ -76,10 +76,14 @@ internal sealed class ResignationCheck
             Record record = _records[life];
             Require(IsWithin(record.BacklogUs, LatelyUs), "its links are good");
             Require(IsWithin(record.OtherQuorumUs, LatelyUs), "the others are no quorum");
-            Require(!resigned.Contains(life) && 2 * resigned.Length < life.Conf.Voters.Count, "the budget is spent");
-            bool isBeyondMinority = 2 * (resigned.Length + 1) >= life.Conf.Voters.Count;
+            bool isRepeated = resigned.Contains(life);
+            int others = resigned.Length - (isRepeated ? 1 : 0);
+            Require(2 * others < life.Conf.Voters.Count, "the budget is spent");
+            Require(!isRepeated || (!record.WasRepeated && !IsWithin(record.ResignedUs, PatienceUs)), "the budget is spent");
+            bool isBeyondMinority = 2 * (others + 1) >= life.Conf.Voters.Count;
             Require(!isBeyondMinority || !resigned.All(other => IsWithin(_records[other].ResignedUs, PatienceUs)), "the budget is spent");
             record.ResignedUs = _world.Scheduler.NowUs;
+            record.WasRepeated = isRepeated;
             Texts.Add(item.Text);
         }
     }
@@ -95,5 +99,7 @@ internal sealed class ResignationCheck
         public long? OtherQuorumUs { get; set; }
 
         public long? ResignedUs { get; set; }
+
+        public bool WasRepeated { get; set; }
     }
 }

@@ -91,6 +91,28 @@ public sealed class ResignationTests
         Assert.Same(bad, run.World.Leader?.Member);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_bad_leader_that_is_elected_again_while_a_voter_is_down_resigns_only_once_more(int reelections)
+    {
+        DistanceRun run = Settled(3);
+        SimulatedMember bad = run.Leader;
+        SimulatedMember lost = run.Followers[0];
+        run.Throttle(20, bad);
+        for (int i = 0; i < reelections; i++)
+        {
+            run.World.RunUntil(() => run.World.Leader is null);
+            run.World.Crash(lost, CrashStyle.KeepAll);
+            run.World.RunUntil(() => run.World.Leader?.Member == bad);
+            run.World.Start(lost);
+        }
+
+        run.Pass(50);
+        Assert.Equal(2, run.Resignations.Texts.Count);
+        Assert.Equal(reelections == 2, run.Leader == bad);
+    }
+
     [Fact]
     public void Overload_costs_one_resignation_in_ten_minutes_and_an_abandoned_lease_expires()
     {

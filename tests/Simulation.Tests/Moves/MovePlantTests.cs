@@ -14,7 +14,7 @@ public sealed class MovePlantTests(ITestOutputHelper output)
     private static readonly Dictionary<string, Bug> Bugs = new()
     {
         ["a disk hiccup leaves a far leader"] =
-            new(Product with { Handover = new WithoutCommitTimes() }, Theme.Disks, Invariant.Latency, Seed: 70),
+            new(Product with { Handover = new WithoutCommitTimes() }, Theme.Disks, Invariant.Latency, Seed: 298),
         ["load is mistaken for distance"] =
             new(Product with { MarksLoadedPings = false }, Theme.Import, Invariant.Calm, Seed: 89),
         ["the bypass keeps a bad leader"] =
@@ -35,7 +35,7 @@ public sealed class MovePlantTests(ITestOutputHelper output)
     {
         Assert.SkipWhen(LongRun.IsQuick, LongRun.SkipMessage);
         Bug bug = Bugs[name];
-        Assert.Contains(Enumerable.Range(1, 300).Where(seed => PlanDraw.ThemeOf(seed) == bug.Theme).KnownFirst(bug.Seed), seed =>
+        Assert.Contains(Enumerable.Range(1, 600).Where(seed => PlanDraw.ThemeOf(seed) == bug.Theme).KnownFirst(bug.Seed), seed =>
         {
             MovePlan plan = PlanDraw.Of(seed);
             var judge = new MoveJudge(plan, bug.Variant);

@@ -14,19 +14,14 @@ public sealed class MoveTests(ITestOutputHelper output)
         [1026] = Invariant.Latency,
         [1062] = Invariant.Latency,
         [1090] = Invariant.Latency,
-        [1108] = Invariant.Latency,
         [1158] = Invariant.Latency,
-        [1162] = Invariant.Latency,
         [1167] = Invariant.Recovery,
-        [1174] = Invariant.Latency,
         [1207] = Invariant.Puts,
         [1298] = Invariant.Recovery,
         [1302] = Invariant.Latency,
         [1365] = Invariant.Recovery,
-        [1396] = Invariant.Latency,
         [1415] = Invariant.Calm,
         [1428] = Invariant.Recovery,
-        [1467] = Invariant.Recovery,
     };
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class SlowLeaderTests
     private const long SlowUs = 80 * WorldSettings.Millisecond;
 
     /// <summary>
-    /// Time for a handover: the leader must have led for half a minute, its disk must have been slow for some seconds, and one transfer may fail.
+    /// Time for a handover: the leader must have led with a slow disk for half a minute, and one transfer may fail.
     /// </summary>
     private const long PatienceUs = 75 * WorldSettings.Second;
 
