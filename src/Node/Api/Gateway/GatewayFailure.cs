@@ -59,7 +59,7 @@ internal static class GatewayFailure
             http.Request.BodyReader.CancelPendingRead();
             return false;
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or OperationCanceledException)
         {
             return true;
         }
