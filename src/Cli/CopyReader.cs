@@ -87,8 +87,8 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         }
 
         return findings.TryGetProperty("empty", out JsonElement empty) && empty.GetBoolean()
-            ? MemberReply.Without(address, Absence.Empty, "it is waiting to become a member, and has no data", name)
-            : MemberReply.Without(address, Absence.Waiting, "it is waiting to become a member, and may have data", name);
+            ? MemberReply.Without(address, Absence.Empty, "it is waiting to join, and has no data", name)
+            : MemberReply.Without(address, Absence.Waiting, "it is waiting to join or to be replaced, and may have data", name);
     }
 
     /// <summary>An earlier release names the leader that it remembers, so this command asks for the confirmation.</summary>

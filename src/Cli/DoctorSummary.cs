@@ -114,7 +114,7 @@ internal static class DoctorSummary
         if (waiting.Length > 0)
         {
             yield return new Check("waiting", CheckResult.Unknown,
-                $"A process that is waiting to become a member runs no checks: {string.Join(", ", waiting)}");
+                $"A process that is waiting to join or to be replaced runs no checks: {string.Join(", ", waiting)}");
         }
 
         string[] old =

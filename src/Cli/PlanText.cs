@@ -256,7 +256,7 @@ internal static class PlanText
             }
             else if (plan.Options is [{ Remedy: >= Remedy.Force }])
             {
-                yield return $"{damage} The plan therefore does not recover from it.";
+                yield return $"{damage} The plan therefore does not use this data set.";
             }
         }
     }
@@ -292,9 +292,10 @@ internal static class PlanText
             Remedy.Disarm => $"The cluster of {kept} has a leader, and no member is known to have different data. "
                 + "Only the alarm remains to be disarmed.",
             Remedy.Resume => $"{newest} Enough members are on its timeline to form a quorum.",
-            Remedy.Replace => $"{newest} Its cluster has a leader, so the steps replace only the members that cannot continue with it.",
+            Remedy.Replace => $"{newest} Its cluster has a leader, so the steps replace only the members "
+                + "whose data may differ or is unusable, and those that do not respond.",
             Remedy.Force => $"{newest} Too few members can continue with this data to form a quorum. "
-                + "The steps therefore use it to start a new single-member cluster, which the other members then rejoin. "
+                + "The steps therefore use it to start a new single-member cluster. Any other members rejoin without their own data. "
                 + "The new cluster will have only the writes in this data set.",
             _ => $"{newest} The steps restore the cluster from this backup, so it will have only the writes in that backup.",
         };

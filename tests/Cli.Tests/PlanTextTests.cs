@@ -43,7 +43,7 @@ public sealed class PlanTextTests
         string screen = Print([Damaged(1), backup]);
 
         Assert.Contains("The newest of these data sets is backup chain 1.", screen, StringComparison.Ordinal);
-        Assert.Contains($"{Damage}. The plan therefore does not recover from it.", screen, StringComparison.Ordinal);
+        Assert.Contains($"{Damage}. The plan therefore does not use this data set.", screen, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -39,7 +39,8 @@ internal sealed class LostDataException : IOException
         + (isRestored ? RestoreAdvice : "")
         + "Do not delete any data. Stop all members, and start each with its data directory from the cluster that you want to keep. "
         + "If one of those directories is lost, "
-        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, and prints a plan.");
+        + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, "
+        + "and prints a recovery plan.");
 
     /// <summary>How to replace a member that has lost its data, as the end of a sentence.</summary>
     public static string Replacement(ulong memberId, string name, IReadOnlyList<string> peerUrls) =>

@@ -315,7 +315,8 @@ internal sealed partial class RevisionCopier(
     [LoggerMessage(Level = LogLevel.Information, Message = "This cluster replicates {Source}, which is at revision {Revision}")]
     private partial void LogCopyStarted(string source, long revision);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Copied a backup up to revision {Revision} of {Source}; later changes follow as they happen")]
+    [LoggerMessage(Level = LogLevel.Information, Message =
+        "Loaded a backup at revision {Revision} from {Source}; later changes are replicated as they happen")]
     private partial void LogCopied(long revision, string source);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Source} has compacted its history up to revision {CompactedRevision}, but this cluster only has revision {Revision}: copying a new backup")]

@@ -133,7 +133,7 @@ internal sealed partial class UserCopier(IFollowSource source, ISourceBackups ba
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "{Source} has enabled authentication and refuses this cluster, which now requires a user too. "
+        Message = "{Source} has enabled authentication and refuses this standby. The standby now requires authentication too. "
             + "Set --follow-user to a user with the root role")]
     private partial void LogClosed(string source);
 }

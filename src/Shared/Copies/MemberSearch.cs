@@ -109,7 +109,8 @@ public static class MemberSearch
 
         string reason = replies.Length > 0 ? replies[0].Reason
             : member.ClientUrls.Count == 0 ? "it has not published a client URL"
-            : $"its client URL {string.Join(',', member.ClientUrls)} cannot be used to reach it from this machine";
+            : $"its client URL {string.Join(',', member.ClientUrls)} does not identify it from this machine "
+                + "(for example, it is a local address, or another member has the same URL)";
         return same.Any(row => row.Answers)
             ? new AbsentMember(member, Absence.Unread, $"another member reaches it, but this command does not: {reason}")
             : new AbsentMember(member, Absence.Silent, reason);

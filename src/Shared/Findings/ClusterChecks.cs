@@ -90,7 +90,7 @@ public static class ClusterChecks
         }
 
         return seen.AllReport && seen.Reporting.All(IsConnectedToAll)
-            ? new("Each member was connected to every other member", seen.AgeOf(seen.Reporting))
+            ? new("Each member was connected to each other one", seen.AgeOf(seen.Reporting))
             : new("Not all members have reported a connection to every other member");
     }
 

@@ -93,7 +93,11 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
 
     /// <summary>The finding for users other than root, without the backup location and its errors.</summary>
     public Finding ForAll() => Code.Checks.Contains(CheckNames.Backups)
-        ? this with { Cause = "Only users with the root role can see the details of backups.", NextStep = "Sign in as root to see them." }
+        ? this with
+        {
+            Cause = "Only users with the root role can see the details of backups.",
+            NextStep = "Repeat the request as a user with the root role. With 'webetcd doctor', pass that user as --user.",
+        }
         : this;
 }
 

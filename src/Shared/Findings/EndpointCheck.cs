@@ -94,7 +94,7 @@ public static class EndpointCheck
 
         if (reports.FirstOrDefault(report => report.IsWaiting) is { } waiting)
         {
-            return $"{waiting.Member} is waiting to join, and is not a member yet";
+            return $"{waiting.Member} is waiting to join or to be replaced";
         }
 
         if (reports.FirstOrDefault(report => report.Members.All(member => member.Process is null)) is { } old)

@@ -32,7 +32,7 @@ internal static class LeaderChecks
                 $" {name} remains the leader because it already began a handover for this reason within the last hour.",
                 $"Make {nearName} the leader. If {name} is not far away, look for a link that is overloaded."),
             SlowLeaderState.NoSuccessor => (
-                $" {name} remains the leader because no nearer voter is known to have all committed entries, "
+                $" {name} remains the leader because no voter near a quorum is known to have all committed entries, "
                     + "a healthy disk and no recent resignation.",
                 $"Look at the disk and the WAL of {nearName} on the Storage page."),
             _ => ("", move),

@@ -44,7 +44,7 @@ public static class SlowRequestText
         string member = step.MemberId == 0 ? "" : nameOf(step.MemberId);
         return step.Kind switch
         {
-            RequestStepKind.FolderLimit => "delayed by a folder limit",
+            RequestStepKind.FolderLimit => "delayed by the limit of a folder",
             RequestStepKind.Turn => $"waiting for its turn among the writes at {member}",
             RequestStepKind.Queue => $"waiting for the raft thread of {member}",
             RequestStepKind.NoLeader => "waiting for a leader",

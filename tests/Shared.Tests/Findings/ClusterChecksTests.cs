@@ -14,7 +14,7 @@ public sealed class ClusterChecksTests
         [
             "3 of 3 members answered, just now.",
             "n1 led in term 2, and all other members followed, just now.",
-            "Each member was connected to every other member, just now.",
+            "Each member was connected to each other one, just now.",
             "3 members had the same list of members, just now.",
             "All clocks were within a second of this member's, just now.",
             "3 members had the same hash at revision 812, 40 s ago.",

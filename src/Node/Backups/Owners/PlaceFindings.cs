@@ -61,7 +61,7 @@ internal static class PlaceFindings
             long ownRevision = view.Ownership.Revision;
             string difference = later.Revision > ownRevision
                 ? $"at least {later.Revision - ownRevision} more than this cluster, which was at revision {ownRevision} at the last check"
-                : "and they contain different writes from those that this cluster has made since";
+                : "their writes differ from those that this cluster has made since";
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.BackupsHaveLostWrites,
