@@ -188,7 +188,7 @@ public sealed class OwnershipTests
 
     [Theory]
     [InlineData(150, 7, "at least 50 more than this cluster")]
-    [InlineData(50, 7, "contain different writes")]
+    [InlineData(50, 7, "their writes differ")]
     public void Backups_with_writes_that_the_cluster_lacks_are_reported_and_never_called_deletable(int revision, long timeMs, string cause)
     {
         string backup = _place.AddBackup(NoteOf(revision, OwnDirectory) with { RevisionTimeMs = timeMs });

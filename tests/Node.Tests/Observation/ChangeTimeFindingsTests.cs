@@ -27,7 +27,8 @@ public sealed class ChangeTimeFindingsTests
         Put();
         Finding advice = Assert.Single(findings.FindProblems());
         Assert.Equal(FindingLevel.Advice, advice.Level);
-        Assert.Equal("Revision 3 has the time 1970-02-05 00:00 UTC, but the change before it 1971-02-05 00:00 UTC.", advice.Cause);
+        Assert.Equal(
+            "Revision 3 has the time 1970-02-05 00:00 UTC, but the change before it has the time 1971-02-05 00:00 UTC.", advice.Cause);
 
         _time.Advance(TimeSpan.FromDays(1));
         Assert.Empty(findings.FindProblems());

@@ -20,8 +20,8 @@ public sealed class CertificateDatesTests : IDisposable
 
     [Theory]
     [InlineData(20, 20, 20, null, null)]
-    [InlineData(2, 20, 20, "A certificate authority expires soon", "The authority CN=root in ")]
-    [InlineData(-1, 20, 20, "A certificate authority is not valid", "The authority CN=root in ")]
+    [InlineData(2, 20, 20, "A certificate authority expires soon", "The CA CN=root in ")]
+    [InlineData(-1, 20, 20, "A certificate authority is not valid", "The CA CN=root in ")]
     [InlineData(20, 2, 20, "An intermediate certificate expires soon", "The intermediate certificate CN=middle in ")]
     [InlineData(20, -1, 20, "An intermediate certificate is not valid", " expired on ")]
     [InlineData(20, 20, 2, "A certificate of this node expires soon", " expires on ")]
@@ -56,7 +56,7 @@ public sealed class CertificateDatesTests : IDisposable
         X509Certificate2 client = MadeCertificate.Create("client", ending, new CertificateTraits()).Certificate;
         Assert.True(tls.Client!.ForServer(null, comparesAddress: false).RemoteCertificateValidationCallback!(this, client, null, default));
 
-        Assert.StartsWith("The authority CN=ending in ", Assert.Single(FindingsOf(tls)).Cause, StringComparison.Ordinal);
+        Assert.StartsWith("The CA CN=ending in ", Assert.Single(FindingsOf(tls)).Cause, StringComparison.Ordinal);
     }
 
     [Theory]
