@@ -11,6 +11,9 @@ namespace WebEtcd.Cli;
 internal static class DoctorCommand
 {
     private const int HasProblems = 1;
+    private const string NoAnswer = "No member could be reached. If the members are down and cannot be started again, repeat this command "
+        + "with their data directories as --data-dir, or with the backup location as --backup-dir, to get a recovery plan.";
+
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
 
     public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors, LocalCopyReader? readLocal = null)
@@ -51,6 +54,7 @@ internal static class DoctorCommand
         await WriteAsync(output, found.SelectMany(visit => visit.Lines));
         await WriteAsync(output, DoctorSummary.BackupLinesOf(answers));
         await WriteAsync(output, FindingText.LinesOf(answers, plan));
+        await WriteAsync(output, plan is null && Array.TrueForAll(visits, visit => visit.IsUnreachable) ? ["", NoAnswer] : []);
         await WriteAsync(output, plan is null ? [] : PlanText.LinesOf(plan, survey.AlwaysCompares, Environment.GetEnvironmentVariable));
         await WriteAsync(output, DoctorSummary.LinesOf(answers, together, hasPlan: plan is not null));
 
@@ -125,13 +129,14 @@ internal static class DoctorCommand
         catch (Exception error) when (DoctorRemote.IsFailure(error))
         {
             lines.Add($"{address}: {DoctorRemote.Describe(error, member.Url, options)}");
-            if (error is HttpRequestException { StatusCode: null } or OperationCanceledException or JsonException)
+            bool isUnreachable = error is HttpRequestException { StatusCode: null } or OperationCanceledException or JsonException;
+            if (isUnreachable)
             {
                 lines.Add("  What to do: check that the node is running, that the address is one of its --listen-client-urls, "
                     + "and that no firewall blocks it.");
             }
 
-            return new Visit(member, answer, lines);
+            return new Visit(member, answer, lines) { IsUnreachable = isUnreachable && answer is null };
         }
     }
 
@@ -141,6 +146,8 @@ internal static class DoctorCommand
     {
         /// <summary>False if a finding is a warning or an error, or if a request has failed.</summary>
         public bool IsHealthy { get; init; }
+
+        public bool IsUnreachable { get; init; }
     }
 }
 

@@ -79,7 +79,7 @@ internal class MemberRemote : IDisposable
 
         if (response.StatusCode == System.Net.HttpStatusCode.Unauthorized && response.RequestMessage?.Headers.Authorization is null)
         {
-            throw new HttpRequestException("authentication is on: add --login NAME", null, response.StatusCode);
+            throw new HttpRequestException("authentication is on: add --user NAME", null, response.StatusCode);
         }
 
         string reason = text.StartsWith('{') ? DetailOf(JsonElement.Parse(text)) : $"the member answers {(int)response.StatusCode}; is it a WebEtcd of this release?";

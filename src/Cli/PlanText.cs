@@ -153,8 +153,8 @@ internal static class PlanText
         List<string> lines =
         [
             facts.Copies.Count == 0
-                ? "No data set could be read. Pass a running member that has data in --endpoints, "
-                    + "or the data directory of a stopped member as --data-dir."
+                ? "No data set could be read. Pass a running member that has data in --endpoints, the data directory of a stopped member "
+                    + "as --data-dir, or a backup location as --backup-dir, with the right --backup-key-file if it is encrypted."
                 : $"Do not delete any data. No data set can be chosen yet, because the data of {NamesOf([.. unread, .. waiting])} was not "
                     + "read and may be newer.",
         ];
@@ -313,9 +313,22 @@ internal static class PlanText
                     ? "The data sets end with the same write, so only their keys can show which one is correct. "
                         + "Compare the keys on each member's dashboard."
                 : $"The highest revision is that of {first}, but there is no proof that it includes the writes of {others}.",
+            .. DescribeClusters(plan),
             "Choose one timeline. Writes that exist only on another timeline will be missing from the cluster, "
                 + "so keep the data that you set aside.",
         ];
+    }
+
+    private static IEnumerable<string> DescribeClusters(RecoveryPlan plan)
+    {
+        DataCopy[] kept = [.. plan.Options.Select(option => option.Kept).Where(copy => copy.Kind != CopyKind.Backup)];
+        if (kept.DistinctBy(copy => copy.State.ClusterId).Count() > 1)
+        {
+            string Describe(DataCopy copy) =>
+                $"{HoldersOf(copy, plan.Facts)}: cluster {copy.State.ClusterId:x}{(copy.IsServing ? ", which is serving" : "")}";
+            yield return $"The data sets belong to different clusters ({string.Join("; ", kept.Select(Describe))}). "
+                + "First check whether a member was started with the wrong data directory or volume.";
+        }
     }
 
     /// <summary>The running members that end with the same write as a copy.</summary>

@@ -31,6 +31,19 @@ public sealed class PlanTextTests
         Assert.DoesNotContain("etcdctl", screen, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(8, true)]
+    public void A_choice_between_different_clusters_names_them(ulong clusterId, bool isNamed)
+    {
+        DataCopy other = Member(2, state => state with { ClusterId = clusterId });
+        string screen = Print([Member(1, state => state), other with { Summary = other.Summary with { LastWriteMs = 2000 } }]);
+
+        Assert.Contains("Choose one timeline", screen, StringComparison.Ordinal);
+        Assert.Equal(isNamed, screen.Contains("n2: cluster 8", StringComparison.Ordinal));
+        Assert.Equal(isNamed, screen.Contains("wrong data directory", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_damaged_survivor_is_kept_only_with_a_warning() =>
         Assert.Contains($"The data of member n1 is damaged: {Damage}. It may have writes", Print([Damaged(1)]), StringComparison.Ordinal);

@@ -74,7 +74,8 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                     LargeValuePause.Problem =>
                         "Restart the members of this cluster with a larger memory limit. "
                             + $"Or delete the value at {status.Source}, and compact that cluster.",
-                    _ => $"Check that {status.Source} is running and reachable from this cluster. The connection is retried automatically.",
+                    _ => $"Check that {status.Source} is running and reachable from this cluster, and that it accepts the user, "
+                        + "password and certificates in the --follow flags. The connection is retried automatically.",
                 });
         }
         else if (status.Lag > MaxLag && status.Phase != FollowPhase.Copying)

@@ -33,7 +33,7 @@ internal sealed class RefusalFindings(IPeerTransport transport, EtcdStateMachine
         FindingCodes.MemberInOtherCluster,
         $"{name} is in another cluster",
         $"The process at its address belongs to cluster {clusterId:x}. "
-            + "It was bootstrapped with different flags, or restored to a different state.",
+            + "It uses the wrong data directory, was bootstrapped separately or with different flags, or was restored to a different state.",
         $"{RecoverySteps.AskDoctor} Members that bootstrap a cluster need the same --initial-cluster and --initial-cluster-token. "
             + "Restored members need the command that the first restore printed.");
 

@@ -74,13 +74,6 @@ public sealed class CopySurvey(ICopyReader reader)
         ? $"{copy.Name} {copy.AppliedIndex}"
         : $"{copy.Kind} {copy.Name} {copy.KeptFolder ?? copy.DataDirectory} {copy.State.ClusterId} {copy.State.Own?.DirectoryId}";
 
-    /// <summary>A restored directory has no name until its cluster has served. It must not count as a second member beside its old self.</summary>
-    private static DataCopy WithName(DataCopy copy, DataCopy[] copies) =>
-        copy is { Kind: CopyKind.Directory, State.Own: { IsStarted: false } own }
-        && copies.SelectMany(other => other.State.Members).FirstOrDefault(row => row.IsStarted && row.PeerUrls.Intersect(own.PeerUrls).Any()) is { } named
-            ? copy with { Name = named.Name }
-            : copy;
-
     /// <summary>The given listings have the last revisions. A second round asks each copy for its times of these.</summary>
     private async Task<RecoveryPlan> PlanAsync(IReadOnlyList<MemberReply> replies, IReadOnlyList<CopyListing> files)
     {
@@ -107,7 +100,7 @@ public sealed class CopySurvey(ICopyReader reader)
 
         ILookup<string, DataCopy> timed = second.SelectMany(listing => listing.Copies).ToLookup(KeyOf);
         copies = [.. copies.Select(copy => timed[KeyOf(copy)].MaxBy(same => same.Times.Count) is { } again ? copy with { Times = again.Times } : copy)];
-        copies = [.. copies.Select(copy => WithName(copy, copies))];
+        copies = MemberNames.Align(copies);
         return RecoveryRules.Plan(new RecoveryFacts(copies, MemberSearch.FindAbsent(replies, copies))
         {
             Problems = [.. first.Concat(second).SelectMany(listing => listing.Problems).Distinct()],

@@ -88,7 +88,8 @@ internal sealed class RecoveryOptions
 
         string[] etcdctl = EtcdctlFor(staying);
         Place[] stopped = [.. staying.Where(place => place.Copy!.Kind == CopyKind.Directory)];
-        Place[] replaced = [.. leaving.Where(place => staying.All(other => other.Member.Name != place.Member.Name))];
+        string NameInCluster(Place place) => RowOf(place)?.Name ?? place.Member.Name;
+        Place[] replaced = [.. leaving.ExceptBy(staying.Select(NameInCluster), NameInCluster)];
 
         // A member that has stopped raises the alarm at any moment until it is gone.
         bool mayHaveAlarm = alarms.Count > 0 || differing.Any(place => place.Copy?.State.HasStopped == true);

@@ -1,0 +1,52 @@
+using WebEtcd.Shared.Findings;
+
+namespace WebEtcd.Shared.Copies;
+
+/// <summary>A plan identifies members by name, so all data sets must give one name to the member at a peer URL. The rules are pure.</summary>
+internal static class MemberNames
+{
+    public static DataCopy[] Align(DataCopy[] copies)
+    {
+        DataCopy[] running = [.. copies.Where(copy => copy.Kind == CopyKind.Member)];
+        DataCopy[] aligned = [.. copies.Select(copy => WithCurrentNames(copy, running))];
+        return [.. aligned.Select(copy => WithName(copy, aligned))];
+    }
+
+    private static DataCopy WithCurrentNames(DataCopy copy, DataCopy[] running)
+    {
+        KnownMember Rename(KnownMember row) =>
+            row.IsStarted && FindCurrentName(row, copy, running) is { } name ? row with { Name = name } : row;
+
+        MemberState state = copy.State with { Members = [.. copy.State.Members.Select(Rename)] };
+        bool isRenamed = copy.Kind == CopyKind.Directory && state.Own?.Name != copy.State.Own?.Name;
+        return copy with { State = state, Name = isRenamed ? state.Own!.Name : copy.Name };
+    }
+
+    /// <summary>
+    /// The name of the process at the member's peer URL, or else the one that a cluster with a leader has for that URL.
+    /// Null if there is none, or if they disagree.
+    /// </summary>
+    private static string? FindCurrentName(KnownMember row, DataCopy copy, DataCopy[] running)
+    {
+        // Within one cluster, another ID at the same URL is a replacement, which has data of its own.
+        bool Matches(DataCopy witness, KnownMember other) =>
+            SharePeerUrl(row, other) && (other.Id == row.Id || witness.State.ClusterId != copy.State.ClusterId);
+
+        string[] processes =
+            [.. running.Where(member => member.State.Own is { } own && Matches(member, own)).Select(member => member.Name)];
+        IEnumerable<string> listed = running
+            .Where(member => member.State.LeaderId != 0)
+            .SelectMany(member => member.State.Members.Where(other => other.IsStarted && Matches(member, other)))
+            .Select(other => other.Name);
+        return (processes.Length > 0 ? processes : listed).Distinct().ToArray() is [{ } only] ? only : null;
+    }
+
+    /// <summary>A restored directory has no name until its cluster has served. It must not count as a second member beside its old self.</summary>
+    private static DataCopy WithName(DataCopy copy, DataCopy[] copies) =>
+        copy is { Kind: CopyKind.Directory, State.Own: { IsStarted: false } own }
+        && copies.SelectMany(other => other.State.Members).FirstOrDefault(row => row.IsStarted && SharePeerUrl(row, own)) is { } named
+            ? copy with { Name = named.Name }
+            : copy;
+
+    private static bool SharePeerUrl(KnownMember one, KnownMember other) => one.PeerUrls.Intersect(other.PeerUrls).Any();
+}
