@@ -100,7 +100,7 @@ public sealed class CopySurvey(ICopyReader reader)
 
         ILookup<string, DataCopy> timed = second.SelectMany(listing => listing.Copies).ToLookup(KeyOf);
         copies = [.. copies.Select(copy => timed[KeyOf(copy)].MaxBy(same => same.Times.Count) is { } again ? copy with { Times = again.Times } : copy)];
-        copies = MemberNames.Align(copies);
+        copies = MemberNames.Align([.. copies.Select(copy => MisplacedData.Confine(copy, copies))]);
         return RecoveryRules.Plan(new RecoveryFacts(copies, MemberSearch.FindAbsent(replies, copies))
         {
             Problems = [.. first.Concat(second).SelectMany(listing => listing.Problems).Distinct()],

@@ -38,7 +38,8 @@ public static class MemberSearch
         ];
         HashSet<string> asked = [.. replies.Select(reply => UrlText.Of(reply.Address.Url))];
         List<MemberAddress> next = [];
-        foreach (DataCopy source in replies.Select(reply => reply.Own).OfType<DataCopy>().Concat(directories))
+        DataCopy[] running = [.. replies.Select(reply => reply.Own).OfType<DataCopy>()];
+        foreach (DataCopy source in running.Concat(directories).Select(copy => MisplacedData.Confine(copy, running)))
         {
             foreach (KnownMember member in source.State.Members.Where(member => member.Id != source.State.MemberId || source.KeptFolder is not null))
             {
