@@ -91,6 +91,18 @@ public sealed class ConsensusInvariantsTests
     }
 
     [Fact]
+    public void A_voter_may_learn_of_a_commit_before_it_has_the_later_entry_that_made_it()
+    {
+        _invariants.Observe(State(3, term: 3), LogOf(1, 3));
+        _invariants.Observe(State(2, term: 4), LogOf(1, 2, 4));
+        _invariants.Observe(State(1, term: 4, commit: 3), LogOf(1, 2, 4));
+
+        _invariants.Observe(State(4, term: 4, commit: 2, applied: 1), LogOf(1, 2));
+
+        Assert.Equal(3UL, _invariants.CommittedIndex);
+    }
+
+    [Fact]
     public void A_leader_without_a_committed_entry_violates_LeaderCompleteness()
     {
         _invariants.Observe(State(2, term: 2), LogOf(1, 2));

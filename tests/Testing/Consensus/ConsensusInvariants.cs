@@ -169,10 +169,13 @@ public sealed class ConsensusInvariants
     /// <summary>MoreUpToDateCorrect: a candidate that could get a member's vote has all entries that this member knows to be committed.</summary>
     private void CheckUpToDate(WatchedMember candidate, WatchedMember voter)
     {
-        // A snapshot may end before the entry of a later term that has committed it. A quorum has that entry, so the candidate cannot win.
+        // A snapshot or an append of limited size may end before the entry of a later term that has committed it.
+        // A quorum has that entry, so a candidate whose log ends in an earlier term cannot win.
         bool isCommitKnown = voter.Committed > 0 && voter.Committed >= _firstCommitted && voter.Committed <= CommittedIndex;
-        bool endsBeforeItsCommit = isCommitKnown && voter.Log.LastIndex == voter.Log.BaseIndex && At(voter.Committed).CommitTerm > voter.Log.LastTerm;
-        if (!endsBeforeItsCommit && candidate.IsUpToDateWith(voter) && !Holds(candidate.Log, voter.Committed))
+        bool cannotWin = isCommitKnown
+            && At(voter.Committed).CommitTerm > voter.Log.LastTerm
+            && At(CommittedIndex).Term > candidate.Log.LastTerm;
+        if (!cannotWin && candidate.IsUpToDateWith(voter) && !Holds(candidate.Log, voter.Committed))
         {
             Fail("MoreUpToDateCorrect", $"{candidate} could get the vote of {voter} and lacks an entry that this voter has committed");
         }
