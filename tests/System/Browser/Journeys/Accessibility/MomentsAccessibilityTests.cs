@@ -32,7 +32,7 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
         await page.GetByRole(AriaRole.Button, new() { Name = "Turn authentication on…" }).ClickAsync();
         await page.Locator("dialog[open]").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("turning authentication on");
-        node.Store.Compact(2);
+        node.Store.Compact(3);
         await window.GoAsync("/ui/watch?scope=key&key=k&from=1&run=1");
         await page.GetByText("Changes may be missing.").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("a watch of what is compacted");
