@@ -14,6 +14,9 @@ public sealed class ChurnTests
 
     private const int LongName = 900;
 
+    /// <summary>Longer than a part of a record. Only the first part of such a deletion is copied early, so the second pass may move all again.</summary>
+    private const int SplitName = 1500;
+
     /// <summary>The largest record takes this much of the memory for keys.</summary>
     private const int MostKeyBytes = 1700;
 
@@ -27,9 +30,10 @@ public sealed class ChurnTests
         using var world = new ChurnWorld();
         int lastingKeys = Fill(world, random.Next(30, 450), valueBytes: random.Next(3000));
         var shortLived = new List<string>();
+        bool splitsNames = seed % 3 == 0;
         for (int round = 0; round < 40; round++)
         {
-            Churn(world, random, shortLived, lastingKeys);
+            Churn(world, random, shortLived, lastingKeys, splitsNames ? SplitName : LongName);
             world.Compact(keptRevisions: world.FreeIndexBytes < 4 * MostKeyBytes ? 0 : random.Next(30));
             while (random.Next(3) == 0)
             {
@@ -40,7 +44,7 @@ public sealed class ChurnTests
             AssertSettled(world);
             if (random.Next(10) == 0)
             {
-                AssertOneDefragmentationFreesAll(world);
+                AssertOneDefragmentationFreesAll(world, rewrites: splitsNames ? 2 : 1);
             }
         }
 
@@ -217,9 +221,9 @@ public sealed class ChurnTests
         Assert.True(steps > 4, "the purge had too few steps");
     }
 
-    private static void Churn(ChurnWorld world, Random random, List<string> shortLived, int lastingKeys)
+    private static void Churn(ChurnWorld world, Random random, List<string> shortLived, int lastingKeys, int longestName)
     {
-        int[] lengths = random.Next(3) == 0 ? [10] : [10, LongName, LongName, 1500];
+        int[] lengths = random.Next(3) == 0 ? [10] : [10, LongName, LongName, longestName];
         for (int change = random.Next(80); change >= 0; change--)
         {
             bool hasRoom = world.FreeIndexBytes > 2 * MostKeyBytes;
@@ -268,10 +272,10 @@ public sealed class ChurnTests
         Assert.InRange(DiskBytesOf(world.Storage.Revisions) - liveBytes, 0, (liveBytes / 2) + (2 * StepBytes));
     }
 
-    private static void AssertOneDefragmentationFreesAll(ChurnWorld world)
+    private static void AssertOneDefragmentationFreesAll(ChurnWorld world, int rewrites = 1)
     {
         // It writes the store once, and the deletions that must be copied first.
-        long mostMovedBytes = world.MovedBytes + (world.Storage.Revisions.SizeInUseBytes * 11 / 10) + StepBytes;
+        long mostMovedBytes = world.MovedBytes + (rewrites * world.Storage.Revisions.SizeInUseBytes * 11 / 10) + StepBytes;
         world.Defragment();
         Assert.InRange(world.MovedBytes, 0, mostMovedBytes);
         Assert.InRange(world.Storage.Revisions.RecordCount, 0, world.ModelStore.Count);
