@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -15,7 +17,20 @@ public sealed class DoctorPlanTests
         (int exitCode, string screen) = await CompareAsync(ofFirst: "", ofSecond: FindingOf("warning", "slow-disk", "The disk is slow."));
 
         Assert.Contains("The disk is slow.", screen, StringComparison.Ordinal);
+        Assert.DoesNotContain("No member could be reached", screen, StringComparison.Ordinal);
         Assert.Equal(0, exitCode);
+    }
+
+    [Fact]
+    public async Task Without_any_member_the_way_to_a_plan_is_named()
+    {
+        // A bound socket that does not listen refuses connections.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        using StringWriter output = new();
+
+        Assert.Equal(1, await DoctorCommand.RunAsync(["--endpoints", $"http://{closed.LocalEndPoint}"], output, output));
+        Assert.Matches("No member could be reached.* --backup-dir", output.ToString());
     }
 
     [Theory]
