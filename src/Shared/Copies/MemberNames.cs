@@ -24,7 +24,7 @@ internal static class MemberNames
 
     /// <summary>
     /// The name of the process at the member's peer URL, or else the one that a cluster with a leader has for that URL.
-    /// Null if there is none, or if they disagree.
+    /// Null if no running member knows that URL, or if the running members have different names for it.
     /// </summary>
     private static string? FindCurrentName(KnownMember row, DataCopy copy, DataCopy[] running)
     {
@@ -48,5 +48,5 @@ internal static class MemberNames
             ? copy with { Name = named.Name }
             : copy;
 
-    private static bool SharePeerUrl(KnownMember one, KnownMember other) => one.PeerUrls.Intersect(other.PeerUrls).Any();
+    public static bool SharePeerUrl(KnownMember one, KnownMember other) => one.PeerUrls.Intersect(other.PeerUrls).Any();
 }

@@ -21,7 +21,7 @@ internal static class MisplacedData
         KnownMember? expected = witnesses
             .SelectMany(witness => witness.State.Members.Where(row => witness.State.LeaderId != 0 || row.HasOtherData))
             .FirstOrDefault(row => row.Name == copy.Name);
-        if (expected is null || expected.PeerUrls.Intersect(own.PeerUrls).Any() || witnesses.Any(witness => witness.Name == copy.Name))
+        if (expected is null || MemberNames.SharePeerUrl(expected, own) || witnesses.Any(witness => witness.Name == copy.Name))
         {
             return copy;
         }
