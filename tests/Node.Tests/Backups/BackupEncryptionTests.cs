@@ -64,7 +64,10 @@ public sealed class BackupEncryptionTests
     public async Task A_missing_wrong_or_needless_key_is_an_error()
     {
         byte[] stored = await EncryptAsync(Content(1000), Key);
-        Assert.Contains("the encryption key is wrong", await RefusedAsync(stored, "another key", KeyOf("another secret, which is long enough too")), StringComparison.Ordinal);
+        Assert.Contains(
+            "the encryption key is wrong",
+            await RefusedAsync(stored, "another key", KeyOf("another secret, which is long enough too")),
+            StringComparison.Ordinal);
         Assert.Contains("give its key with --key-file", (await Assert.ThrowsAnyAsync<IOException>(() => ReadAsync(stored, null))).Message, StringComparison.Ordinal);
         Assert.Contains("is not encrypted", (await Assert.ThrowsAnyAsync<IOException>(() => ReadAsync(Content(1000), Key))).Message, StringComparison.Ordinal);
         Assert.Equal(Content(200_000), await ReadAsync(Content(200_000), null));

@@ -132,7 +132,10 @@ public sealed class NewestCopyTests : IDisposable
         await TakeStepAsync(first, "Set the data");
         string kept = Assert.Single(KeptFolders.In(PathOf("old")));
         Assert.NotEmpty(Directory.GetFiles(hasWalDir ? kept : Path.Combine(kept, "wal"), "raft.*"));
-        Assert.Contains($"An earlier recovery plan set data aside in {kept}", await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place), StringComparison.Ordinal);
+        Assert.Contains(
+            $"An earlier recovery plan set data aside in {kept}",
+            await DoctorAsync("--data-dir", PathOf("old"), "--backup-dir", Place),
+            StringComparison.Ordinal);
 
         string screen = await DoctorAsync("--data-dir", kept);
         Assert.Contains($" in {kept}: revision 2,", screen, StringComparison.Ordinal);
