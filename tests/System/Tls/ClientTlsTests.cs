@@ -73,7 +73,10 @@ public sealed class ClientTlsTests : IDisposable
 
         Assert.Equal("OK\n", (await node.EtcdctlAsync(_client, "put", "k", "v")).Output);
         Assert.Equal("k\nv\n", (await node.EtcdctlAsync(_client, "get", "k")).Output);
-        foreach ((TestCertificate? bad, string? reason) in new[] { (null, "it shows none"), (revoked, "it was revoked"), (expired, "expired"), (stranger, "no trusted CA has issued it") })
+        foreach ((TestCertificate? bad, string? reason) in new[]
+        {
+            (null, "it shows none"), (revoked, "it was revoked"), (expired, "expired"), (stranger, "no trusted CA has issued it"),
+        })
         {
             // A probe may end before a slow handshake has reached the certificate.
             await Eventually.TrueAsync($"the log says '{reason}'", async () =>
