@@ -2,16 +2,19 @@ using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Peers;
 
+/// <summary>Answers a call from another member.</summary>
+internal delegate Task<ReadOnlyMemory<byte>> PeerCallHandler(ReadOnlyMemory<byte> request, CancellationToken cancellation);
+
 /// <summary>The handlers for calls from other members. Components register them before the peer port opens.</summary>
 internal sealed class PeerCalls
 {
-    private readonly Dictionary<PeerMethod, Func<ReadOnlyMemory<byte>, CancellationToken, Task<ReadOnlyMemory<byte>>>> _handlers = [];
+    private readonly Dictionary<PeerMethod, PeerCallHandler> _handlers = [];
 
-    public void Add(PeerMethod method, Func<ReadOnlyMemory<byte>, CancellationToken, Task<ReadOnlyMemory<byte>>> handler) => _handlers.Add(method, handler);
+    public void Add(PeerMethod method, PeerCallHandler handler) => _handlers.Add(method, handler);
 
     /// <exception cref="EtcdException">The handler failed, or the method has no handler. The error is sent to the caller.</exception>
     public Task<ReadOnlyMemory<byte>> AnswerAsync(PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
-        _handlers.TryGetValue(method, out Func<ReadOnlyMemory<byte>, CancellationToken, Task<ReadOnlyMemory<byte>>>? handler)
+        _handlers.TryGetValue(method, out PeerCallHandler? handler)
             ? handler(request, cancellation)
             : throw new EtcdException(StatusCode.Unimplemented, $"etcdserver: this member does not answer {method}");
 }

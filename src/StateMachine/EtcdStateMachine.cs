@@ -416,33 +416,3 @@ public sealed class EtcdStateMachine
         Volatile.Write(ref _appliedIndex, index);
     }
 }
-
-/// <summary>Settings of the state machine. They should be the same on all members, except for <see cref="MemberId"/>.</summary>
-public sealed class StateMachineOptions
-{
-    /// <summary>Maximum bytes of keys and leases; 0 for the default of 2 GiB, negative for no limit.</summary>
-    public long QuotaBytes { get; init; }
-
-    /// <summary>Maximum number of operations, and of compares, in one transaction.</summary>
-    public int MaxTxnOps { get; init; } = 128;
-
-    /// <summary>Maximum number of learners in the cluster.</summary>
-    public int MaxLearners { get; init; } = 1;
-
-    public ulong MemberId { get; init; }
-
-    /// <summary>Dates the entries of the <see cref="ChangeJournal"/>, in milliseconds since 1970; null for no journal.</summary>
-    public Func<long>? JournalClockMs { get; init; }
-
-    /// <summary>Tells how much memory a restore may take before it reads the store again, without the deleted keys; null for no limit.</summary>
-    public Func<long>? MaxRestoreBytes { get; init; }
-
-    /// <summary>Null for the defaults. They may differ between members.</summary>
-    public WatchOptions? Watches { get; init; }
-
-    /// <summary>Minimum time to live of a lease, in seconds. A shorter time is raised to the minimum. etcd uses 1.5 election timeouts, rounded up.</summary>
-    public long MinLeaseTtlSeconds { get; init; } = 2;
-
-    /// <summary>Null for those of the default election timeout.</summary>
-    public LeaseTimes? LeaseTimes { get; init; }
-}

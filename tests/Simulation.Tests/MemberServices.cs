@@ -1,17 +1,12 @@
-using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Leases;
-using WebEtcd.Node.Memory;
-using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine;
 
@@ -20,46 +15,45 @@ namespace WebEtcd.Simulation.Tests;
 /// <summary>The product's own services, connected as a server connects them.</summary>
 internal sealed class MemberServices
 {
-    public MemberServices(NodeRuntime runtime, FailStop failStop)
+    private readonly CoreServices _core;
+
+    public MemberServices(NodeRuntime runtime, NodeOptions options)
     {
         EtcdStateMachine stateMachine = runtime.State.Machine;
-        var callers = new Authorizer(stateMachine.Auth, runtime.Tokens);
-        Proposer = new Proposer(
-            runtime.Consensus.Tracker, runtime.Consensus.Inbox, runtime.Consensus.Apply, runtime.Consensus.State, callers, stateMachine.Auth,
-            slowRequests: null, admission: null, limits: null, new SecurityOptions { KeepsOriginAddresses = true });
-        Quota = new QuotaCheck(stateMachine, runtime.State.Storage, Proposer, runtime.Headers, limits: null, memory: null);
-        Gate = new LearnerGuard(stateMachine, runtime.Identity.MemberId);
-        var largeReads = new LargeReadLimiter(runtime.Consensus.State.Pressure, ClientMemory.CreateDefault().Responses);
-        Keys = new KeyValueService(
-            new StateReader(stateMachine, failStop), Proposer, runtime.Consensus.Reads, runtime.Headers, Quota, runtime.State.Compaction,
-            new TrafficMeter(), Gate, callers, largeReads, new LimitOptions { MaxTxnOps = 128 });
-        var leader = new LeaderCalls(runtime.Peers.Transport, runtime.Consensus.State, runtime.Clock, runtime.Identity);
-        Leases = new LeaseService(stateMachine, Proposer, runtime.Consensus.Reads, runtime.Headers, leader, Gate, callers, runtime.Clock);
+        _core = new CoreServices(runtime, CoreParts.Of(runtime), options.Security, options.Limits);
         Expirer = new ExpiredLeaseRevoker(
             stateMachine, Proposer, runtime.Consensus.Reads, runtime.Consensus.State, runtime.Clock, runtime.Events, runtime.Meters, NullLogger<ExpiredLeaseRevoker>.Instance);
         Checkpointer = new LeaseCheckpointer(stateMachine, Proposer, runtime.Consensus.State, runtime.Clock, NullLogger<LeaseCheckpointer>.Instance);
         Learners = new LearnerProgress(runtime.Consensus.Inbox);
-        runtime.Peers.Calls.Add(PeerMethod.LeaseKeepAlive, Leases.AnswerKeepAliveAsync);
-        runtime.Peers.Calls.Add(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync);
 
-        var reader = new StateReader(stateMachine, failStop) { HashesInline = true };
+        var reader = new StateReader(stateMachine, runtime.FailStop) { HashesInline = true };
         Hashes = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
         Comparison = DivergenceServices.MonitorOf(runtime, Hashes, Proposer, NullLogger<DivergenceMonitor>.Instance);
         Reports = DivergenceServices.ReportsOf(runtime, Proposer, NodeSizes.DataDirectory);
-        runtime.Peers.Calls.Add(PeerMethod.Divergence, Reports.AnswerAsync);
-        runtime.Peers.Calls.Add(PeerMethod.HashKv, async (request, cancellation) =>
-            (await reader.HashKeptAsync(HashKVRequest.Parser.ParseFrom(request.Span).Revision, cancellation)).ToByteArray());
+        PeerCalls =
+        [
+            new(PeerMethod.LeaseKeepAlive, Leases.AnswerKeepAliveAsync),
+            new(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync),
+            new(PeerMethod.Divergence, Reports.AnswerAsync),
+            new(PeerMethod.HashKv, PeerCallServices.Hash(reader)),
+        ];
     }
 
-    public Proposer Proposer { get; }
+    public IReadOnlyList<PeerCall> PeerCalls { get; }
 
-    public QuotaCheck Quota { get; }
+    public Authorizer Callers => _core.Authorizer;
 
-    public LearnerGuard Gate { get; }
+    public Proposer Proposer => _core.Proposer;
 
-    public KeyValueService Keys { get; }
+    public QuotaCheck Quota => _core.Quota;
 
-    public LeaseService Leases { get; }
+    public LearnerGuard Gate => _core.LearnerGuard;
+
+    public KeyValueService Keys => _core.Keys;
+
+    public LeaseService Leases => _core.Leases;
+
+    public int UsedForwardingSlots => _core.Renewals.UsedSlots;
 
     public ExpiredLeaseRevoker Expirer { get; }
 

@@ -13,7 +13,7 @@ internal sealed class TestMachine
 
     public TestMachine(StateMachineOptions? options = null)
     {
-        _options = options ?? new StateMachineOptions { MemberId = 7 };
+        _options = options ?? TestState.Options with { MemberId = 7 };
         Machine = new EtcdStateMachine(_options, Store);
         Machine.Restore(default, 0, 0);
     }

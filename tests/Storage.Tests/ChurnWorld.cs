@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
@@ -15,10 +16,12 @@ namespace WebEtcd.Storage.Tests;
 /// <summary>A state machine with little memory on a simulated disk, beside a model whose compactions leave nothing.</summary>
 internal sealed class ChurnWorld : IDisposable
 {
-    public const long LimitBytes = 108_000;
+    public static readonly long LimitBytes = Ceilings.KeysOf(HeapBytes);
 
-    /// <summary>As in a node, a start has a ninth more than the memory for keys.</summary>
-    public const long StartLimitBytes = 120_000;
+    public static readonly long StartLimitBytes = Ceilings.PoolOf(HeapBytes);
+
+    /// <summary>A thousandth of the heap of the smallest node.</summary>
+    private const long HeapBytes = 192_000;
 
     private const ulong Term = 3;
 
@@ -27,7 +30,7 @@ internal sealed class ChurnWorld : IDisposable
     public ChurnWorld(long quotaBytes = -1)
     {
         _quotaBytes = quotaBytes;
-        Model = new EtcdStateMachine(new StateMachineOptions { QuotaBytes = -1 }, ModelStore);
+        Model = new EtcdStateMachine(TestState.Options with { QuotaBytes = -1 }, ModelStore);
         Model.Restore(default, 0, 0);
         Open();
     }
@@ -158,7 +161,7 @@ internal sealed class ChurnWorld : IDisposable
             Storage.Bootstrap(StorageWorld.Identity);
         }
 
-        var machineOptions = new StateMachineOptions { QuotaBytes = _quotaBytes, MaxRestoreBytes = () => StartLimitBytes };
+        StateMachineOptions machineOptions = TestState.Options with { QuotaBytes = _quotaBytes, MaxRestoreBytes = () => StartLimitBytes };
         Machine = new EtcdStateMachine(machineOptions, Storage.Revisions) { IndexLimitBytes = LimitBytes };
         RecoveredCheckpoint? checkpoint = Storage.Recovered.Checkpoint;
         (StartPeakBytes, StartScans) = (0, 0);

@@ -17,7 +17,7 @@ public sealed class LargeStoreTests : IDisposable
 {
     private const int Keys = 300;
     private const ulong Term = 3;
-    private static readonly StateMachineOptions s_options = new() { QuotaBytes = -1, MemberId = 7 };
+    private static readonly StateMachineOptions s_options = TestState.Options with { QuotaBytes = -1, MemberId = 7 };
 
     private readonly MemoryRevisionStore _modelStore = new();
     private readonly EtcdStateMachine _model;

@@ -6,6 +6,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Disk;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Storage.Tests;
 
@@ -19,7 +20,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
     private const int Keys = 12;
     private const ulong Term = 3;
     private static readonly int s_rounds = LongRun.Count(quick: 4, medium: 8, large: 16, "WEBETCD_SNAPSHOT_ROUNDS");
-    private static readonly StateMachineOptions s_options = new() { QuotaBytes = -1, MemberId = 7 };
+    private static readonly StateMachineOptions s_options = TestState.Options with { QuotaBytes = -1, MemberId = 7 };
 
     private readonly SimulatedDisk _leaderDisk = new();
     private readonly SimulatedDisk _followerDisk = new();

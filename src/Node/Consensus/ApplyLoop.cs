@@ -45,27 +45,27 @@ internal sealed class ApplyLoop : IDisposable
     }
 
     /// <summary>Called after each batch with the index of its last entry, on the thread that applied it.</summary>
-    public Action<ulong>? AfterBatch { get; set; }
+    public required Action<ulong> AfterBatch { get; init; }
 
     /// <summary>
     /// Called with each new term when its first entry is applied, on the thread that applies the entry. No entry of an earlier term can follow. The callback
     /// must not wait.
     /// </summary>
-    public Action<ulong>? TermBegan { get; set; }
+    public required Action<ulong> TermBegan { get; init; }
 
     /// <summary>Called when an applied write exceeded the quota, to propose the alarm. The callback must return at once.</summary>
-    public Action? OverQuota { get; set; }
+    public required Action OverQuota { get; init; }
 
-    public NodeMeters Meters { get; init; } = new();
+    public required NodeMeters Meters { get; init; }
 
     /// <summary>Counts the entries that wait for the loop's own thread; null to count nothing.</summary>
-    public MemoryShare? Memory { get; init; }
+    public required MemoryShare? Memory { get; init; }
 
     /// <summary>Limits the responses to writes; null for no limit.</summary>
-    public WriteResponseMeter? ResponseMeter { get; init; }
+    public required WriteResponseMeter? ResponseMeter { get; init; }
 
     /// <summary>Whether the raft thread applies all batches itself. For simulations, which run on one thread.</summary>
-    public bool AppliesInline { get; init; }
+    public required bool AppliesInline { get; init; }
 
     /// <summary>With <see cref="AppliesInline"/>: whether batches wait for <see cref="ApplyQueued"/>, as they wait for a busy thread.</summary>
     public bool IsDelayed { get; set; }
@@ -256,7 +256,7 @@ internal sealed class ApplyLoop : IDisposable
 
         ResponseMeter?.EndBatch();
         Meters.Commit.Record(Stopwatch.GetElapsedTime(startTimestamp));
-        AfterBatch?.Invoke(entries[^1].Index);
+        AfterBatch(entries[^1].Index);
     }
 
     private void ApplyEntry(Entry entry, long nowMs)
@@ -300,7 +300,7 @@ internal sealed class ApplyLoop : IDisposable
         RecordMetrics(request, result, Stopwatch.GetElapsedTime(startTimestamp, endTimestamp));
         if (result.RaisesNoSpaceAlarm)
         {
-            OverQuota?.Invoke();
+            OverQuota();
         }
 
         if (proposal is not null)
@@ -316,7 +316,7 @@ internal sealed class ApplyLoop : IDisposable
         if (term > _lastAppliedTerm)
         {
             _lastAppliedTerm = term;
-            TermBegan?.Invoke(term);
+            TermBegan(term);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class ConfChangeApplier(
     IEventSink events)
 {
     /// <summary>Called when this member was removed and must stop.</summary>
-    public Action? Removed { get; set; }
+    public required Action Removed { get; init; }
 
     public void Apply(Entry entry, RaftNode node)
     {
@@ -31,7 +31,7 @@ internal sealed class ConfChangeApplier(
             result = stateMachine.ApplyMembership(entry.Index, entry.Term, membership);
             accepted = result.Error is null;
             state.AppliedIndex = entry.Index;
-            applyLoop.AfterBatch?.Invoke(entry.Index);
+            applyLoop.AfterBatch(entry.Index);
         });
 
         // Raft needs a change for this entry even if the state machine has rejected it. As in etcd, Raft then gets a change of member 0, which has no effect.
@@ -45,7 +45,7 @@ internal sealed class ConfChangeApplier(
         tracker.Take(membership.RequestId)?.Complete(result);
         if (accepted && membership.Kind == MembershipChangeKind.Remove && membership.Member.Id == memberId)
         {
-            Removed?.Invoke();
+            Removed();
         }
     }
 

@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Consensus;
 /// The state of consensus, which other threads read for every request. The raft thread writes it, except for the applied index and the delay of writes, which
 /// the thread that applies entries writes.
 /// </summary>
-internal sealed class ConsensusState
+internal sealed class ConsensusState(MonotonicClock clock, int electionTimeoutMs, WritePressure pressure)
 {
     private ulong _term;
     private ulong _leaderId;
@@ -52,7 +52,7 @@ internal sealed class ConsensusState
     }
 
     /// <summary>Decides the answer "no leader". <see cref="LeaderId"/> cannot, because it is 0 in each handover too.</summary>
-    public LeaderPresence Leader { get; init; } = new(TimeProvider.System, TimeSpan.Zero);
+    public LeaderPresence Leader { get; } = new(clock.Time, TimeSpan.FromMilliseconds(electionTimeoutMs));
 
     public long LeaderChanges => Volatile.Read(ref _leaderChanges);
 
@@ -69,7 +69,7 @@ internal sealed class ConsensusState
     /// <summary>The entries after <see cref="DurableIndex"/>.</summary>
     public ulong UnsyncedEntries { get => Volatile.Read(ref _unsyncedEntries); set => Volatile.Write(ref _unsyncedEntries, value); }
 
-    public DiskHold DiskHold { get; init; } = new(new MonotonicClock(TimeProvider.System), electionTimeoutMs: 0);
+    public DiskHold DiskHold { get; } = new(clock, electionTimeoutMs);
 
     /// <summary>Set by a monitor, because the raft thread may be the one that hangs.</summary>
     public Pulse Pulse { get => _pulse; set => _pulse = value; }
@@ -104,7 +104,7 @@ internal sealed class ConsensusState
     /// <summary>While this proof is valid, reads need no confirmation by a quorum.</summary>
     public SoleVoterProof SoleVoter { get; } = new();
 
-    public WritePressure Pressure { get; init; } = new(TimeProvider.System);
+    public WritePressure Pressure { get; } = pressure;
 
     /// <summary>Set by <see cref="Divergence"/>, on any thread, and never reset.</summary>
     public bool IsDiverged { get => Volatile.Read(ref _isDiverged); set => Volatile.Write(ref _isDiverged, value); }

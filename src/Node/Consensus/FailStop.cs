@@ -53,6 +53,8 @@ internal sealed partial class FailStop(IHostApplicationLifetime lifetime, ILogge
         CloseIfTripped();
     }
 
+    public bool IsGuarding(ProposalTracker tracker, ReadIndexCoordinator reads) => _tracker == tracker && _reads == reads;
+
     public void Trip(Exception error)
     {
         if (Interlocked.Exchange(ref _isTripped, 1) != 0)

@@ -22,34 +22,34 @@ internal sealed class PeerInbox(
     MemoryBudget memory) : IPeerHandler
 {
     /// <summary>Called when another member rejects this member because this member had another data directory before.</summary>
-    public Action<ulong, string>? Rejected { get; set; }
+    public required Action<ulong, string> Rejected { get; init; }
 
-    public Func<string>? CopyDescription { get; init; }
+    public required Func<string> CopyDescription { get; init; }
 
     /// <summary>Called when another member reports that this member was removed from the cluster.</summary>
-    public Action? Removed { get; set; }
+    public required Action Removed { get; init; }
 
     /// <summary>Called on the raft thread with a connected member that is not in the membership.</summary>
-    public Action<PeerAddress>? Introduced { get; set; }
+    public required Action<PeerAddress> Introduced { get; init; }
 
     /// <summary>Called on the raft thread with the leader and its term, each time its host refuses a connection.</summary>
-    public Action<ulong, ulong>? LeaderEnded { get; set; }
+    public required Action<ulong, ulong> LeaderEnded { get; init; }
 
     /// <summary>Called when a snapshot waits for a new checkpoint.</summary>
-    public Action? CheckpointRequested { get; set; }
+    public required Action CheckpointRequested { get; init; }
 
     /// <summary>The members that this one has removed with --force-new-cluster.</summary>
-    public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
+    public required IReadOnlyList<ulong> ForcedIds { get; init; }
 
-    public string Restore { get; init; } = "";
+    public required string Restore { get; init; }
 
     public DirectoryClaim Directory => directories.Own;
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => directories.Admit(memberId, directory);
 
-    public void DirectoryRejected(ulong peerId, string peerCopy) => Rejected?.Invoke(peerId, peerCopy);
+    public void DirectoryRejected(ulong peerId, string peerCopy) => Rejected(peerId, peerCopy);
 
-    public string DescribeCopy() => CopyDescription?.Invoke() ?? "";
+    public string DescribeCopy() => CopyDescription();
 
     public byte[] ReadAddresses() => storage.AddressFile.Read();
 
@@ -70,7 +70,7 @@ internal sealed class PeerInbox(
         }
     }
 
-    public void Introduce(PeerAddress member) => inbox.Post(_ => Introduced?.Invoke(member));
+    public void Introduce(PeerAddress member) => inbox.Post(_ => Introduced(member));
 
     public void ReportConnected(ulong memberId) => inbox.Post(node => node.ReportConnected(memberId));
 
@@ -80,7 +80,7 @@ internal sealed class PeerInbox(
     {
         if (node.SoftState.Leader == memberId)
         {
-            LeaderEnded?.Invoke(memberId, node.HardState.Term);
+            LeaderEnded(memberId, node.HardState.Term);
         }
 
         node.ReportEnded(memberId);
@@ -94,7 +94,7 @@ internal sealed class PeerInbox(
 
     public bool IsForcedOut(ulong memberId) => ForcedIds.Contains(memberId);
 
-    public void RemovedFromCluster() => Removed?.Invoke();
+    public void RemovedFromCluster() => Removed();
 
     public Task<ReadOnlyMemory<byte>> ServeAsync(ulong fromMemberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
         calls.AnswerAsync(method, request, cancellation);
@@ -104,7 +104,7 @@ internal sealed class PeerInbox(
         Task recent = storage.RefreshSnapshotAsync();
         if (!recent.IsCompleted)
         {
-            CheckpointRequested?.Invoke();
+            CheckpointRequested();
         }
 
         return recent;

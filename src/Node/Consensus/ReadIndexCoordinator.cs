@@ -18,7 +18,7 @@ namespace WebEtcd.Node.Consensus;
 /// </param>
 /// <param name="isSingleThreaded">Whether callers continue on the thread that completes their wait, and not on the thread pool. For simulations.</param>
 internal sealed class ReadIndexCoordinator(
-    DriverInbox inbox, ConsensusState state, MonotonicClock clock, long timeoutMs, ulong firstContext = 0, bool isSingleThreaded = false)
+    DriverInbox inbox, ConsensusState state, MonotonicClock clock, long timeoutMs, ulong firstContext, bool isSingleThreaded)
 {
     private const long RetryMs = 500;
 
@@ -46,21 +46,18 @@ internal sealed class ReadIndexCoordinator(
     public long TimedOut => Volatile.Read(ref _timedOutCount);
 
     /// <summary>True if no leader is known or the connection to it is broken.</summary>
-    public Func<bool> IsLeaderLost { get; set; } = () => state.LeaderId == 0;
-
-    /// <summary>Waits for the writes that another cluster has acknowledged. Null unless this node forwards writes to one.</summary>
-    public Func<CancellationToken, ValueTask>? SourceBarrier { get; set; }
+    public required Func<bool> IsLeaderLost { get; init; }
 
     /// <summary>Learns of a leader that lacks committed entries. Null where there are no other members.</summary>
-    public Divergence? Divergence { get; init; }
+    public required Divergence? Divergence { get; init; }
 
-    public ReadRules Rules { get; init; } = new();
+    public required ReadRules Rules { get; init; }
 
     /// <summary>When <see cref="BeginRoundIfDue"/> must be called, in milliseconds of the monotonic clock.</summary>
     public long DueMs => Volatile.Read(ref _dueMs);
 
     /// <summary>Milliseconds without a message from the leader until a follower starts an election.</summary>
-    public long ElectionTimeoutMs { get; init; } = 1000;
+    public required long ElectionTimeoutMs { get; init; }
 
     /// <summary>Number of ReadIndex requests that were repeated because there was no response in time.</summary>
     public long Repeated => Volatile.Read(ref _repeatedCount);
@@ -92,10 +89,6 @@ internal sealed class ReadIndexCoordinator(
         Task confirmed = AskAsync();
         return confirmed.IsCompletedSuccessfully ? ValueTask.CompletedTask : new ValueTask(WaitWhileLeaderExistsAsync(confirmed, context.Cancellation));
     }
-
-    /// <summary>Like <see cref="WaitAsync(CallContext)"/>, for reads of keys: these also pass the <see cref="SourceBarrier"/>.</summary>
-    public ValueTask WaitForKeysAsync(CallContext context) =>
-        SourceBarrier is { } barrier && !context.AcceptsLocalState ? WaitWithBarrierAsync(barrier, context.Cancellation) : WaitAsync(context);
 
     /// <summary>
     /// For lease renewals on the leader: waits until a quorum has confirmed this leader and all committed entries are applied. Unlike a read, a renewal may use
@@ -327,12 +320,6 @@ internal sealed class ReadIndexCoordinator(
         // The entry may have been applied before the round was queued.
         OnApplied(state.AppliedIndex);
         return round.Completion.Task;
-    }
-
-    private async ValueTask WaitWithBarrierAsync(Func<CancellationToken, ValueTask> barrier, CancellationToken cancellation)
-    {
-        await WaitAsync(cancellation);
-        await barrier(cancellation);
     }
 
     private async Task WaitWithTimeoutAsync(Task confirmed, long waitLimitMs, CancellationToken cancellation)

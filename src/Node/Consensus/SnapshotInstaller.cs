@@ -34,7 +34,7 @@ internal sealed class SnapshotInstaller(
     public bool HasInstalled => _hasInstalled;
 
     /// <summary>Called after an installation, which may have changed the members.</summary>
-    public Action? Installed { get; set; }
+    public required Action Installed { get; init; }
 
     /// <summary>
     /// Returns a task that completes when the next snapshot is installed or rejected, and is cancelled when the node stops. Call before
@@ -101,7 +101,7 @@ internal sealed class SnapshotInstaller(
         _isInstalling = false;
         string wait = preparedState.HasIndex ? "" : "; reads waited for its key index, which did not fit into memory beside the old one";
         events.Add(ClusterEventKind.SnapshotInstalled, $"Snapshot at index {snapshot.Metadata.Index} installed{wait}");
-        Installed?.Invoke();
+        Installed();
         CompleteResultTask();
     }
 

@@ -31,7 +31,7 @@ internal static class DirectoryCopy
         }
 
         // The member's own limits are unknown. Requests are checked against them before they reach the log, with rare exceptions.
-        var machineOptions = new StateMachineOptions
+        StateMachineOptions machineOptions = StateMachineOptions.CreateOffline() with
         {
             QuotaBytes = -1,
             MaxLearners = int.MaxValue,

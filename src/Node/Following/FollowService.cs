@@ -278,7 +278,7 @@ internal sealed class FollowService(
         bool isFenced = false;
         try
         {
-            isFenced = (await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation)).IsFenced;
+            isFenced = (await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation)).IsFenced;
         }
         catch (FollowSourceException error) when (!options.AcceptsLostSource)
         {
@@ -330,7 +330,7 @@ internal sealed class FollowService(
             SourceState state;
             try
             {
-                state = await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+                state = await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
             }
             catch (FollowSourceException error) when (options.AcceptsLostSource)
             {

@@ -33,7 +33,7 @@ internal sealed partial class HistoryAuditor(
 
         if (schedule.IsScanDue(state))
         {
-            await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+            await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
             await CompareOnScheduleAsync(state, cluster.Revision, isOfCompaction: false, cancellation);
         }
     }
@@ -63,7 +63,7 @@ internal sealed partial class HistoryAuditor(
         }
 
         long newest = await source.FindCompactedRevisionAsync(cluster.CompactedRevision, cancellation);
-        await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+        await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
         _earlierCompaction = newest;
     }
 

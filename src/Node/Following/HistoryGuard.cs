@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Following;
 
 namespace WebEtcd.Node.Following;
@@ -24,11 +25,11 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
 
     /// <summary>Reads the state of the source, on any member. Costs the source no more than two small calls.</summary>
     /// <exception cref="FollowSourceException">The source does not answer, or shows a sign of a restore.</exception>
-    public static async Task<SourceState> ReadSameSourceAsync(IFollowSource source, CopyCluster cluster, CancellationToken cancellation)
+    public static async Task<SourceState> ReadSameSourceAsync(IFollowSource source, EtcdStateMachine copy, CancellationToken cancellation)
     {
-        RequireNotStopped(source, cluster);
-        FollowTables? follow = cluster.Follow;
-        long revision = cluster.Revision;
+        RequireNotStopped(source, copy);
+        FollowTables? follow = copy.Follow.State;
+        long revision = copy.Kv.CurrentRevision;
         SourceState state = await source.ReadStateAsync(cancellation);
         return follow is not null && FindSignOfRestore(follow, revision, state) is { } sign
             ? throw new FollowSourceException($"{source.Name} may have been restored or replaced: {sign}.")
@@ -36,9 +37,9 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     }
 
     /// <exception cref="FollowSourceException">The copy has stopped, because the source has another history.</exception>
-    public static void RequireNotStopped(IFollowSource source, CopyCluster cluster)
+    public static void RequireNotStopped(IFollowSource source, EtcdStateMachine copy)
     {
-        if (cluster.Follow is { OtherHistory: { Length: > 0 } evidence })
+        if (copy.Follow.State is { OtherHistory: { Length: > 0 } evidence })
         {
             throw new FollowSourceException(DescribeStop(source.Name, evidence));
         }
@@ -75,7 +76,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
         bool wasStopped = follow.OtherHistory.Length > 0;
         if (wasStopped && cluster.Uptime < _nextExaminationAt)
         {
-            RequireNotStopped(source, cluster);
+            RequireNotStopped(source, cluster.Machine);
         }
 
         long revision = cluster.Revision;
@@ -110,7 +111,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     {
         long revision = cluster.Revision;
         long compacted = await source.FindCompactedRevisionAsync(cluster.CompactedRevision, cancellation);
-        await ReadSameSourceAsync(source, cluster, cancellation);
+        await ReadSameSourceAsync(source, cluster.Machine, cancellation);
         try
         {
             if (await FindDifferentChangeAsync(revision, compacted, cancellation) is { } evidence)
@@ -123,14 +124,14 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
             // A new compaction has left no revisions to compare.
         }
 
-        return await ReadSameSourceAsync(source, cluster, cancellation);
+        return await ReadSameSourceAsync(source, cluster.Machine, cancellation);
     }
 
     /// <summary>Records a newer position of the source's Raft log, which makes a later restore easier to see.</summary>
     public async Task RecordLogPositionAsync(CancellationToken cancellation)
     {
-        SourceState first = await ReadSameSourceAsync(source, cluster, cancellation);
-        SourceState state = await ReadSameSourceAsync(source, cluster, cancellation);
+        SourceState first = await ReadSameSourceAsync(source, cluster.Machine, cancellation);
+        SourceState state = await ReadSameSourceAsync(source, cluster.Machine, cancellation);
         await cluster.ChangeAsync(changed => SetLogPosition(changed, first, state), cancellation);
     }
 
@@ -148,7 +149,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
             await RefuseAsync(evidence, cancellation);
         }
 
-        await ReadSameSourceAsync(source, cluster, cancellation);
+        await ReadSameSourceAsync(source, cluster.Machine, cancellation);
     }
 
     /// <summary>Records in the log that the source has another history.</summary>
@@ -164,7 +165,7 @@ internal sealed partial class HistoryGuard(IFollowSource source, CopyCluster clu
     private async Task RefuseAsync(string evidence, CancellationToken cancellation)
     {
         await StopAsync(evidence, cancellation);
-        RequireNotStopped(source, cluster);
+        RequireNotStopped(source, cluster.Machine);
         throw new FollowSourceException(DescribeStop(source.Name, evidence));
     }
 

@@ -31,7 +31,7 @@ internal sealed class LeaseCopier(IFollowSource source, CopyCluster cluster)
         var change = new LeaseChange { Removed = { own.Except(listed) }, Granted = { granted } };
         if (change.Removed.Count + change.Granted.Count > 0)
         {
-            await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+            await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
             await cluster.ProposeAsync(new FollowRequest { Leases = change }, cancellation);
         }
     }

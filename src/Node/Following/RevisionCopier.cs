@@ -251,7 +251,7 @@ internal sealed partial class RevisionCopier(
         {
             if (!isChecked)
             {
-                await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+                await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
                 isChecked = true;
             }
 

@@ -231,7 +231,7 @@ internal sealed partial class TakeOver(
 
     private async Task<SourceState> ReadSourceAsync(FollowTables follow, CancellationToken cancellation)
     {
-        SourceState state = await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+        SourceState state = await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
         return state.ClusterId == follow.SourceClusterId ? state : throw new FollowSourceException(
             $"The cluster that answers at {source.Name} is not the one that was replicated.");
     }
@@ -248,7 +248,7 @@ internal sealed partial class TakeOver(
     {
         try
         {
-            await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+            await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
             return false;
         }
         catch (FollowSourceException error)
@@ -264,7 +264,7 @@ internal sealed partial class TakeOver(
         TimeSpan copiedAt = cluster.Uptime;
         while (cluster.Revision < revision)
         {
-            HistoryGuard.RequireNotStopped(source, cluster);
+            HistoryGuard.RequireNotStopped(source, cluster.Machine);
             if (cluster.Revision > copied)
             {
                 (copied, copiedAt) = (cluster.Revision, cluster.Uptime);

@@ -112,7 +112,7 @@ internal sealed partial class UserCopier(IFollowSource source, ISourceBackups ba
     private async Task CopyAsync(SourceUsers users, CancellationToken cancellation)
     {
         FollowTables? before = cluster.Follow;
-        await HistoryGuard.ReadSameSourceAsync(source, cluster, cancellation);
+        await HistoryGuard.ReadSameSourceAsync(source, cluster.Machine, cancellation);
         using SourceBackup backup = await backups.DownloadAsync(receivedShare: null, cancellation);
         SourceState state = await guard.VerifyAsync(cancellation);
 

@@ -1,11 +1,9 @@
-using Google.Protobuf;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Credentials;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Foundation;
-using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
@@ -20,11 +18,6 @@ internal static class CredentialServices
         services.AddSingleton<NamedTokens>();
         services.AddSingleton<TokenUses>();
         services.AddHostedService(p => p.GetRequiredService<TokenUses>());
-        services.AddSingleton(p =>
-        {
-            TokenUses uses = p.GetRequiredService<TokenUses>();
-            return new OptionalPeerCall(PeerMethod.TokenUses, (_, _) => uses.AnswerAsync());
-        });
         services.AddSignOuts();
         return services.AddSingleton<ICredentialService, CredentialService>();
     }
@@ -49,11 +42,5 @@ internal static class CredentialServices
         });
         services.AddSingleton<ISignOutService>(p => p.GetRequiredService<SignOutService>());
         services.AddHostedService(p => p.GetRequiredService<SignOutService>());
-        services.AddSingleton(p =>
-        {
-            SignOutService signOuts = p.GetRequiredService<SignOutService>();
-            return new OptionalPeerCall(PeerMethod.SignOuts, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(
-                signOuts.Answer(SignOutsRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
-        });
     }
 }

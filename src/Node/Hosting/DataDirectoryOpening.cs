@@ -26,7 +26,7 @@ internal sealed class DataDirectoryOpening
         _opening = Task.Run(() =>
         {
             ForeignFiles.ThrowIfBesideOtherData(Disk, Path.GetFullPath(options.Storage.DataDir));
-            return OpenedDataDirectory.Open(options, Disk, Time, memory: memory, placesLog: placesLog);
+            return OpenedDataDirectory.Open(options, Disk, Time, static derived => derived, memory, placesLog);
         });
     }
 
@@ -49,14 +49,14 @@ internal sealed record OpenedDataDirectory(
 {
     /// <exception cref="Storage.StorageException">The directory cannot be used; the message names file and reason.</exception>
     public static OpenedDataDirectory Open(
-        NodeOptions options, IDisk disk, TimeProvider time, Storage.StorageOptions? storageOptions = null, MemoryBudget? memory = null,
-        bool placesLog = true)
+        NodeOptions options, IDisk disk, TimeProvider time, Func<Storage.StorageOptions, Storage.StorageOptions> adjustStorage,
+        MemoryBudget? memory = null, bool placesLog = true)
     {
         var clock = new MonotonicClock(time);
         var meters = new NodeMeters { Apply = new ApplyMeter { Slow = options.Metrics.SlowApply } };
         var observer = new DeferredStorageObserver(meters);
         memory ??= MemoryBudget.OfProcess(options.Limits.MemoryLimitBytes);
-        storageOptions ??= StorageOptionsOf(options, memory);
+        Storage.StorageOptions storageOptions = adjustStorage(StorageOptionsOf(options, memory));
         LogDirectory.Place(storageOptions.DataDirectory, placesLog ? options.Storage.WalDir : null);
         return new OpenedDataDirectory(clock, meters, memory, observer, NodeStorage.Open(storageOptions, disk, time, observer));
     }
@@ -84,6 +84,8 @@ internal sealed class DeferredStorageObserver(NodeMeters meters) : IStorageObser
 
     /// <summary>The first disk error; null while the disk works.</summary>
     public Exception? Failure => _failure;
+
+    public bool IsConnected => _target is not null;
 
     /// <summary>Forwards all later reports to <paramref name="target"/>. Earlier reports are dropped, except for a failure.</summary>
     /// <param name="onFailure">Stops the node.</param>

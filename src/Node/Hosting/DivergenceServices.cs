@@ -13,7 +13,7 @@ internal static class DivergenceServices
         services.AddSingleton<DivergenceCheck>();
         services.AddSingleton(p => ReportsOf(
             p.GetRequiredService<NodeRuntime>(), p.GetRequiredService<Proposer>(), Path.GetFullPath(options.Storage.DataDir)));
-        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.Divergence, p.GetRequiredService<DivergenceReports>().AnswerAsync));
+        services.AddPeerCall<DivergenceReports>(PeerMethod.Divergence, static reports => reports.AnswerAsync);
         services.AddHostedService(p => p.GetRequiredService<DivergenceReports>());
         services.AddHostedService(p => MonitorOf(
             p.GetRequiredService<NodeRuntime>(),

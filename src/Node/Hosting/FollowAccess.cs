@@ -62,7 +62,7 @@ internal static class FollowAccess
             services.GetRequiredService<ResponseHeaders>(),
             cluster.Time)
         {
-            RequireSameSource = () => HistoryGuard.RequireNotStopped(source, cluster),
+            RequireSameSource = () => HistoryGuard.RequireNotStopped(source, cluster.Machine),
         };
     }
 }

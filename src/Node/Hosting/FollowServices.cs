@@ -5,7 +5,6 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -24,32 +23,7 @@ internal static class FollowServices
             new EtcdSource(options) { MaxRevisionBytes = () => p.GetRequiredService<IndexMemory>().MaxRevisionBytes });
         services.AddSingleton(options);
         services.AddSingleton<FollowProgressHolder>();
-        services.AddSingleton(p =>
-        {
-            StateReader reader = p.GetRequiredService<StateReader>();
-            EtcdStateMachine machine = p.GetRequiredService<EtcdStateMachine>();
-            Proposer proposer = p.GetRequiredService<Proposer>();
-            IndexMemory memory = p.GetRequiredService<IndexMemory>();
-            GuardClients(machine, proposer, p.GetRequiredService<LearnerGuard>(), p.GetRequiredService<IFollowSource>().Name);
-            var cluster = new CopyCluster(
-                machine,
-                proposer,
-                p.GetRequiredService<ReadIndexCoordinator>(),
-                p.GetRequiredService<ConsensusState>(),
-                p.GetRequiredService<ResponseHeaders>(),
-                (query, cancellation) => LongWork.RunAsync(() => reader.ReadOrStopNode(kv => query.Compute(kv, cancellation), machine.Kv), cancellation),
-                p.GetRequiredService<TimeProvider>())
-            {
-                IsMemoryFull = () => memory.IsFull,
-                CanWrite = memory.CanWrite,
-            };
-            if (options.ForwardsWrites)
-            {
-                p.GetRequiredService<ReadIndexCoordinator>().SourceBarrier = CreateBarrier(p.GetRequiredService<IFollowSource>(), cluster).WaitAsync;
-            }
-
-            return cluster;
-        });
+        services.AddSingleton(CreateCluster);
         services.AddSingleton<ISourceBackups>(p => new ScratchBackups(p.GetRequiredService<IFollowSource>(), p.GetRequiredService<NodeStorage>().Scratch));
         return services;
     }
@@ -62,22 +36,56 @@ internal static class FollowServices
             p.GetRequiredService<CopyCluster>(),
             p.GetRequiredService<IPeerTransport>(),
             () => Measure(options, p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeStorage>())));
-        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FollowCapacity, p.GetRequiredService<TakeOverReadiness>().AnswerAsync));
+        services.AddPeerCall<TakeOverReadiness>(PeerMethod.FollowCapacity, static readiness => readiness.AnswerAsync);
         services.AddSingleton<LeaseBridge>();
         services.AddSingleton<ILeaseObserver>(p => p.GetRequiredService<LeaseBridge>());
         services.AddHostedService<SourceReplicator>();
         services.AddSingleton<FollowService>();
         services.AddSingleton<IFollowService>(p => p.GetRequiredService<FollowService>());
         services.AddHostedService(p => p.GetRequiredService<FollowService>());
-        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FollowProgress, p.GetRequiredService<FollowService>().AnswerAsync));
+        services.AddPeerCall<FollowService>(PeerMethod.FollowProgress, static follow => follow.AnswerAsync);
         return services;
     }
 
-    private static SourceReadBarrier CreateBarrier(IFollowSource source, CopyCluster cluster) => new(
-        () => cluster.Machine.Follow.ServiceError is not null,
-        async () => (await HistoryGuard.ReadSameSourceAsync(source, cluster, CancellationToken.None)).Revision,
-        new RevisionWaits(() => cluster.Revision, cluster.Time),
-        cluster.Time);
+    /// <summary>The guard of any node. It follows from the registered source, so no standby and no console can lack it.</summary>
+    public static StandbyGuard CreateGuard(IServiceProvider services)
+    {
+        EtcdStateMachine machine = services.GetRequiredService<EtcdStateMachine>();
+        if (services.GetService<IFollowSource>() is not { } source)
+        {
+            return StandbyGuard.WithoutSource(machine);
+        }
+
+        SourceReadBarrier? barrier = services.GetRequiredService<FollowOptions>().ForwardsWrites
+            ? CreateBarrier(source, machine, services.GetRequiredService<TimeProvider>())
+            : null;
+        return StandbyGuard.ForSource(machine, source.Name, barrier is null ? null : barrier.WaitAsync);
+    }
+
+    private static SourceReadBarrier CreateBarrier(IFollowSource source, EtcdStateMachine machine, TimeProvider time) => new(
+        () => machine.Follow.ServiceError is not null,
+        async () => (await HistoryGuard.ReadSameSourceAsync(source, machine, CancellationToken.None)).Revision,
+        new RevisionWaits(() => machine.Kv.CurrentRevision, time),
+        time);
+
+    private static CopyCluster CreateCluster(IServiceProvider services)
+    {
+        StateReader reader = services.GetRequiredService<StateReader>();
+        EtcdStateMachine machine = services.GetRequiredService<EtcdStateMachine>();
+        IndexMemory memory = services.GetRequiredService<IndexMemory>();
+        return new CopyCluster(
+            machine,
+            services.GetRequiredService<Proposer>(),
+            services.GetRequiredService<ReadIndexCoordinator>(),
+            services.GetRequiredService<ConsensusState>(),
+            services.GetRequiredService<ResponseHeaders>(),
+            (query, cancellation) => LongWork.RunAsync(() => reader.ReadOrStopNode(kv => query.Compute(kv, cancellation), machine.Kv), cancellation),
+            services.GetRequiredService<TimeProvider>())
+        {
+            IsMemoryFull = () => memory.IsFull,
+            CanWrite = memory.CanWrite,
+        };
+    }
 
     private static MemberCapacity Measure(NodeOptions options, EtcdStateMachine machine, NodeStorage storage) => new()
     {
@@ -90,13 +98,4 @@ internal static class FollowServices
         MaxTxnOps = options.Limits.MaxTxnOps,
         IsReadOnly = options.Follow.IsReadOnly,
     };
-
-    /// <summary>Refuses requests that the state machine would refuse, without a log entry, and requests before the first copy is complete.</summary>
-    private static void GuardClients(EtcdStateMachine machine, Proposer proposer, LearnerGuard guard, string source)
-    {
-        machine.Follow.Expect(source);
-        proposer.ClientGuard = request =>
-            machine.Follow.ServiceError is { } refusal && EtcdStateMachine.IsRefusedByCopy(request) ? refusal : null;
-        guard.Obstacle = () => machine.Follow.State is { Phase: not FollowTables.Types.Phase.Copying } || machine.Kv.CurrentRevision > 1 ? null : EtcdErrors.StillCopying(source);
-    }
 }

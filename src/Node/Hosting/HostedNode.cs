@@ -1,20 +1,13 @@
-using Google.Protobuf;
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Joining;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
-using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
-using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Startup;
-using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Membership;
-using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Hosting;
@@ -30,9 +23,8 @@ internal sealed partial class HostedNode(
     MemberAnnouncement announcement,
     LeadershipTransfer transfer,
     LeaderHandover handover,
-    PeerCallHandlers peerCalls,
+    IEnumerable<PeerCall> peerCalls,
     QuotaCheck quota,
-    PeerTokenLookup tokenLookup,
     IHostApplicationLifetime host,
     ILogger<HostedNode> logger) : BackgroundService, IHostedLifecycleService
 {
@@ -49,23 +41,12 @@ internal sealed partial class HostedNode(
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         node.Events.Add(ClusterEventKind.NodeStarted, $"Member {description.Name} started, WebEtcd {description.Version}");
-        SetCallbacks();
-        node.Start();
+        node.Start(new ServiceHooks(peerCalls, quota.RaiseAlarm, StopRemovedMember));
         WarmUp.Begin(node);
 
         await WaitUntilCurrentAsync(cancellationToken);
         node.Consensus.State.Leader.CountFromNow();
         await base.StartAsync(cancellationToken);
-    }
-
-    /// <summary>Connects the node's callbacks to the services. Call it before any thread of the node runs.</summary>
-    private void SetCallbacks()
-    {
-        peerCalls.Register();
-        node.Consensus.Apply.OverQuota = quota.RaiseAlarm;
-        node.Tokens.PeerLookup = tokenLookup;
-        node.Consensus.ConfChanges.Removed = StopRemovedMember;
-        node.Peers.Inbox.Removed = StopRemovedMember;
     }
 
     /// <summary>Waits until this member has applied every write that was acknowledged before, unless there is no quorum, or the node is stopping.</summary>
@@ -197,40 +178,3 @@ internal sealed partial class HostedNode(
     [LoggerMessage(Level = LogLevel.Warning, Message = "Name and client URLs are not announced yet: {Reason}")]
     private partial void NotAnnounced(string reason);
 }
-
-/// <summary>Registers the handlers for calls from other members.</summary>
-internal sealed class PeerCallHandlers(
-    PeerCalls calls, NodeRuntime node, ClusterService cluster, LeaseService leases, StateReader reader, ObservationServer observation, SimpleTokens tokens, LogServer log, SlowRequestRecorder slowRequests, WriteTrace trace, PageTickets tickets, IEnumerable<OptionalPeerCall> optional)
-{
-    /// <summary>Call before the peer port opens.</summary>
-    public void Register()
-    {
-        calls.Add(PeerMethod.Members, (_, _) => Task.FromResult(
-            MemberProbe.Encode(cluster.List(), node.Peers.DataDirectories.Own.Id, node.Peers.Inbox.ForcedIds, node.Peers.Transport.Links)));
-        calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(observation.Answer(request)));
-        calls.Add(PeerMethod.LeaseKeepAlive, leases.AnswerKeepAliveAsync);
-        calls.Add(PeerMethod.LeaseTimeToLive, leases.AnswerTimeToLiveAsync);
-        calls.Add(PeerMethod.ListLeases, (request, _) => Task.FromResult(LeaseListing.Answer(node.State.Machine.Leases, request)));
-        calls.Add(PeerMethod.MemberPromote, cluster.AnswerPromoteAsync);
-        calls.Add(PeerMethod.HashKv, async (request, cancellation) =>
-            (await reader.HashKeptAsync(HashKVRequest.Parser.ParseFrom(request.Span).Revision, cancellation)).ToByteArray());
-        calls.Add(PeerMethod.FindToken, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(
-            tokens.Answer(FindTokenRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
-        calls.Add(PeerMethod.ListTokens, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(
-            tokens.List(ListTokensRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
-        calls.Add(PeerMethod.Features, (_, _) => Task.FromResult(ClusterFeatures.OwnNames));
-        calls.Add(PeerMethod.ReadLog, log.AnswerAsync);
-        calls.Add(PeerMethod.SlowRequests, (request, _) => Task.FromResult(SlowRequestCalls.Answer(request, slowRequests, trace)));
-        calls.Add(PeerMethod.OfferPageTicket, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(
-            tickets.Answer(OfferPageTicketRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
-        calls.Add(PeerMethod.TakePageTicket, (request, _) => Task.FromResult<ReadOnlyMemory<byte>>(
-            tickets.Answer(TakePageTicketRequest.Parser.ParseFrom(request.Span)).ToByteArray()));
-        foreach (OptionalPeerCall call in optional)
-        {
-            calls.Add(call.Method, call.Answer);
-        }
-    }
-}
-
-/// <summary>A call that only nodes with certain flags answer.</summary>
-internal sealed record OptionalPeerCall(PeerMethod Method, Func<ReadOnlyMemory<byte>, CancellationToken, Task<ReadOnlyMemory<byte>>> Answer);

@@ -23,7 +23,7 @@ internal static class JoinServices
             return new MembershipKeeper(settings, notes, ClusterOf(node), p.GetRequiredService<IJoinNetwork>(), node.Events, node.Clock.Time);
         });
         services.AddSingleton(p => new JoinStatus(p.GetRequiredService<MembershipKeeper>(), p.GetRequiredService<NodeRuntime>().State.Machine.Membership));
-        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.Join, p.GetRequiredService<MembershipKeeper>().AnswerAsync));
+        services.AddPeerCall<MembershipKeeper>(PeerMethod.Join, static keeper => keeper.AnswerAsync);
         services.AddHostedService<JoinRounds>();
         return services;
     }

@@ -11,8 +11,9 @@ using WebEtcd.Storage.DataDirectory;
 namespace WebEtcd.Node.Hosting;
 
 /// <summary>
-/// The start of a process until its node exists, in four steps: lone, restart, damage and join. The rules of each step are in
-/// <c>src/Node/Joining</c>. Files, ports and clocks come from the <see cref="StartEnvironment"/>, so the simulation runs this class too.
+/// The start of a process until its node exists, in six steps: discovery flags, lone, restart, damage, join and the check of a derived
+/// peer URL. Their rules are in <c>src/Node/Joining</c>. Files, ports and clocks come from the <see cref="StartEnvironment"/>, so the
+/// simulation runs this class too. It leaves out the check of the URL, which opens its own sockets.
 /// </summary>
 internal sealed partial class MemberStart(NodeOptions options, JoinSettings settings, StartEnvironment environment, ILogger logger)
 {
@@ -284,9 +285,9 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
             options, Storage.Recovered, environment.ReadRunningCluster, environment.CreateUrlMatcher);
 
         // A restart and a single member have no peers here.
-        if (start.Peers.Count > 0 && environment.CreateUrlProbe is { } createProbe)
+        if (start.Peers.Count > 0 && options.Member.ArePeerUrlsDerived)
         {
-            await using OwnUrlProbe probe = createProbe(start);
+            await using OwnUrlProbe probe = environment.CreateUrlProbe(start);
             await WaitForOwnUrlAsync(probe);
         }
 

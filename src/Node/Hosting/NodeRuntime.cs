@@ -14,44 +14,11 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
-using WebEtcd.StateMachine.Lease;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Hosting;
-
-/// <summary>Replaceable dependencies of a node. The cluster simulation has its own.</summary>
-/// <param name="Transport">Creates the connections to other members; the node starts them.</param>
-internal sealed record NodeEnvironment(IDisk Disk, TimeProvider Time, Func<NodeIdentity, IPeerHandler, IPeerTransport> Transport)
-{
-    public const ulong DefaultCommittedBytesPerReady = 64UL << 20;
-
-    /// <summary>Sizes of files and caches; null for the sizes in the options.</summary>
-    public Storage.StorageOptions? Storage { get; init; }
-
-    /// <summary>Random source for elections and ids; null for an unpredictable source.</summary>
-    public Random? Random { get; init; }
-
-    /// <summary>Whether all work runs on the thread that steps the raft loop.</summary>
-    public bool IsSingleThreaded { get; init; }
-
-    /// <summary>The most bytes of committed entries that Raft hands over at once.</summary>
-    public ulong MaxCommittedBytesPerReady { get; init; } = DefaultCommittedBytesPerReady;
-
-    /// <summary>Divides Raft's limits of bytes. In a simulation of bandwidth, each byte of an entry stands for this many.</summary>
-    public ulong PayloadScale { get; init; } = 1;
-
-    public DivergenceRules DivergenceRules { get; init; } = new();
-
-    public LogRules LogRules { get; init; } = new();
-
-    public ReadRules ReadRules { get; init; } = new();
-
-    /// <summary>Null for those of the election timeout in the options.</summary>
-    public LeaseTimes? LeaseTimes { get; init; }
-}
 
 /// <summary>Stored state and the threads that maintain it.</summary>
 internal sealed record StateParts(
@@ -79,7 +46,13 @@ internal sealed record ConsensusParts(
 
 /// <summary>The connections to other members, and the parts that handle their messages, calls and snapshots.</summary>
 internal sealed record PeerParts(
-    IPeerTransport Transport, PeerDirectory Addresses, MemberDirectories DataDirectories, PeerInbox Inbox, PeerCalls Calls, SnapshotInstaller Snapshots);
+    IPeerTransport Transport,
+    PeerDirectory Addresses,
+    MemberDirectories DataDirectories,
+    PeerInbox Inbox,
+    PeerCalls Calls,
+    SnapshotInstaller Snapshots,
+    PeerTokenLookup TokenLookup);
 
 /// <summary>
 /// One member: its storage, state machine, Raft, connections to other members, and their threads, which it starts and stops in order. All parts are created
@@ -87,10 +60,14 @@ internal sealed record PeerParts(
 /// </summary>
 internal sealed class NodeRuntime : IDisposable
 {
+    private readonly LateBindings _bindings;
+    private readonly Late<ServiceHooks> _hooks;
     private int _disposed;
 
-    private NodeRuntime()
+    private NodeRuntime(LateBindings bindings, Late<ServiceHooks> hooks)
     {
+        _bindings = bindings;
+        _hooks = hooks;
     }
 
     public required NodeIdentity Identity { get; init; }
@@ -118,6 +95,9 @@ internal sealed class NodeRuntime : IDisposable
     /// <summary>Whether the only voter of a cluster becomes leader at once, without waiting for an election timeout.</summary>
     public required bool CampaignsAtOnce { get; init; }
 
+    private bool IsLeaderLost => Consensus.State.Pulse != Pulse.Working
+        || (Consensus.State.LeaderId is var leader && (leader == 0 || (leader != Identity.MemberId && !Peers.Transport.IsConnected(leader))));
+
     /// <summary>Opens the data directory, recovers the state machine and creates all parts. Nothing runs before <see cref="Start"/>.</summary>
     /// <param name="determineStart">Determines the identity of this member and the other members from the contents of the data directory. Called once.</param>
     /// <exception cref="StorageException">The directory cannot be used; the message names file and reason.</exception>
@@ -125,7 +105,7 @@ internal sealed class NodeRuntime : IDisposable
     public static NodeRuntime Open(
         NodeOptions options, NodeEnvironment environment, Func<RecoveredState, ClusterStart> determineStart, FailStop failStop, ILoggerFactory loggers)
     {
-        var directory = OpenedDataDirectory.Open(options, environment.Disk, environment.Time, environment.Storage);
+        var directory = OpenedDataDirectory.Open(options, environment.Disk, environment.Time, environment.AdjustStorage);
         return Open(options, environment, directory, determineStart, failStop, loggers);
     }
 
@@ -154,8 +134,9 @@ internal sealed class NodeRuntime : IDisposable
         }
     }
 
-    public void Start()
+    public void Start(ServiceHooks hooks)
     {
+        Connect(hooks);
         Peers.Addresses.Refresh();
         Peers.Transport.Start();
         Consensus.Apply.Start();
@@ -170,8 +151,9 @@ internal sealed class NodeRuntime : IDisposable
     }
 
     /// <summary>Starts without threads: the caller steps the raft loop, which does all the work.</summary>
-    public void StartSingleThreaded()
+    public void StartSingleThreaded(ServiceHooks hooks)
     {
+        Connect(hooks);
         Peers.Addresses.Refresh();
         Consensus.Loop.Begin();
         CampaignIfAlone();
@@ -184,6 +166,24 @@ internal sealed class NodeRuntime : IDisposable
         Consensus.Reads.Close(EtcdErrors.Stopped);
         Consensus.Tracker.Close(EtcdErrors.Stopped);
     }
+
+    private void Connect(ServiceHooks hooks)
+    {
+        foreach (PeerCall call in _hooks.Bind(hooks).PeerCalls)
+        {
+            Peers.Calls.Add(call.Method, call.Answer);
+        }
+
+        _bindings.RequireAll();
+    }
+
+    private void RunBetweenBatches()
+    {
+        State.Checkpointer.CheckIfDue();
+        State.Capture.CompleteRequests();
+    }
+
+    private void RunBetweenBatchesSoon() => Consensus.Inbox.Post(_ => Consensus.Apply.RunIfIdle(RunBetweenBatches));
 
     private void CampaignIfAlone() => Consensus.Inbox.Post(node =>
     {
@@ -216,6 +216,7 @@ internal sealed class NodeRuntime : IDisposable
             State.Checkpointer.TakeLastCheckpoint();
         }
 
+        Peers.TokenLookup.Dispose();
         Peers.Snapshots.Dispose();
         State.Storage.Dispose();
     }
@@ -226,20 +227,22 @@ internal sealed class NodeRuntime : IDisposable
         (MonotonicClock clock, NodeMeters meters, MemoryBudget memory, DeferredStorageObserver storageEvents, NodeStorage storage) = directory;
         Random random = environment.Random ?? new Random();
 
+        // Callbacks reach the parts that are created after them through the finished node. None of them runs before the start.
+        var bindings = new LateBindings();
+        Late<NodeRuntime> self = bindings.Declare<NodeRuntime>();
+        Late<ServiceHooks> hooks = bindings.Declare<ServiceHooks>();
+
         // Recovery. Storage errors before storageEvents.Connect are thrown to the caller; later errors stop the node.
         NodeIdentity identity = Recovery.RecoverIdentity(start, storage);
         Recovery.EnsureDirectoryId(start, storage, random);
-        var presence = new LeaderPresence(clock.Time, TimeSpan.FromMilliseconds(options.Raft.ElectionTimeoutMs));
-        var state = new ConsensusState { Pressure = storage.Pressure, Leader = presence, DiskHold = new DiskHold(clock, options.Raft.ElectionTimeoutMs) };
+        var state = new ConsensusState(clock, options.Raft.ElectionTimeoutMs, storage.Pressure);
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
-        EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory, environment.LeaseTimes);
+        EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory, environment.AdjustLeaseTimes);
         RecoveredLog recovered = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
         EntryStore log = recovered.Entries;
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;
         state.DurableIndex = log.LastIndex;
-        var tokens = new SimpleTokens(state, clock, TimeSpan.FromSeconds(options.Security.AuthTokenTtlSeconds), log.LastIndex);
-        machine.Auth.Tokens = tokens;
 
         // Requests that wait for consensus.
         var tracker = new ProposalTracker(
@@ -254,50 +257,61 @@ internal sealed class NodeRuntime : IDisposable
             ElectionTimeoutMs = options.Raft.ElectionTimeoutMs,
             Divergence = divergence,
             Rules = environment.ReadRules,
+            IsLeaderLost = () => self.Value.IsLeaderLost,
         };
         failStop.Guard(reads);
-        tokens.CatchUp = reads.AskAsync;
 
         // Parts that apply entries and maintain the state.
+        var compaction = new CompactionWorker(machine, meters, clock.Time, failStop, loggers.CreateLogger<CompactionWorker>());
+        var holds = new CatchUpHolds();
+        var checkpointer = new CheckpointScheduler(storage, machine, log, holds, inbox, compaction, clock, failStop.Trip);
+        var capture = new StateCapture(machine) { Requested = () => self.Value.RunBetweenBatchesSoon() };
+        var quotaWarning = new QuotaWarning(machine, events);
+        var alarmNotices = new AlarmNotices(machine, state, events, identity.MemberId);
+        var leaseLeadership = new LessorLeadership(machine.Leases, clock, options.Raft.ElectionTimeoutMs);
         var apply = new ApplyLoop(machine, tracker, clock, state, failStop.Trip)
         {
             AppliesInline = environment.IsSingleThreaded,
             Meters = meters,
             Memory = memory.Peers,
             ResponseMeter = new WriteResponseMeter(memory),
-        };
-        var compaction = new CompactionWorker(machine, meters, clock.Time, failStop);
-        var holds = new CatchUpHolds();
-        var checkpointer = new CheckpointScheduler(storage, machine, log, holds, inbox, compaction, clock, failStop.Trip);
-        var capture = new StateCapture(machine);
-        var quotaWarning = new QuotaWarning(machine, events);
-        var alarmNotices = new AlarmNotices(machine, state, events, identity.MemberId);
-        void RunBetweenBatches()
-        {
-            checkpointer.CheckIfDue();
-            capture.CompleteRequests();
-        }
-
-        void RunBetweenBatchesSoon() => inbox.Post(_ => apply.RunIfIdle(RunBetweenBatches));
-
-        apply.AfterBatch = index =>
-        {
-            reads.OnApplied(index);
-            quotaWarning.Observe();
-            alarmNotices.Observe();
-            RunBetweenBatches();
+            OverQuota = () => hooks.Value.OverQuota(),
+            AfterBatch = index =>
+            {
+                environment.BatchApplied?.Invoke();
+                reads.OnApplied(index);
+                quotaWarning.Observe();
+                alarmNotices.Observe();
+                self.Value.RunBetweenBatches();
+            },
+            TermBegan = term =>
+            {
+                inbox.Post(_ => self.Value.Consensus.Loop.OnTermBegan(term));
+                leaseLeadership.OnTermBegan(term);
+            },
         };
 
         // Other members.
-        var snapshotInstaller = new SnapshotInstaller(storage, machine, apply, state, divergence, clock, events);
+        var snapshotInstaller = new SnapshotInstaller(storage, machine, apply, state, divergence, clock, events)
+        {
+            Installed = () =>
+            {
+                self.Value.Peers.Addresses.Refresh();
+
+                // The snapshot may contain obsolete records, and callers may wait for a compaction that the installation has stopped.
+                compaction.Request();
+                environment.SnapshotInstalled?.Invoke();
+            },
+        };
         var peerCalls = new PeerCalls();
         ulong lastLogTerm = log.FindTerm(log.LastIndex) ?? 0;
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
-        capture.Requested = RunBetweenBatchesSoon;
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
         var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
         string restore = RestoreRecords.Parse(storage.RestoreFile.Read())?.ToArguments() ?? "";
         var memberNames = new KnownMemberNames(machine.Membership, start, options);
+        var eventText = new RaftEventText(identity.MemberId, memberNames.Of);
+        var trace = new RaftEvents(events, eventText, options.Raft.HeartbeatIntervalMs, clock.Time);
 
         // Until the log is replayed, the store would seem older than it is.
         string DescribeCopy() => machine.AppliedIndex < storage.Recovered.HardState.Commit ? "" : MemberCopy.Summarize(machine, state).Describe();
@@ -321,25 +335,27 @@ internal sealed class NodeRuntime : IDisposable
             Restore = restore,
             Rejected = OnRejected,
             CopyDescription = DescribeCopy,
-            CheckpointRequested = RunBetweenBatchesSoon,
+            CheckpointRequested = () => self.Value.RunBetweenBatchesSoon(),
             ForcedIds = start.ForcedIds,
+            Introduced = member => self.Value.Peers.Addresses.Introduce(member),
+            LeaderEnded = trace.LeaderEnded,
+            Removed = () => hooks.Value.Removed(),
         };
         IPeerTransport transport = environment.Transport(identity, peerInbox);
-        reads.IsLeaderLost = () => state.Pulse != Pulse.Working
-            || (state.LeaderId is var leader && (leader == 0 || (leader != identity.MemberId && !transport.IsConnected(leader))));
         var peerDirectory = new PeerDirectory(transport, machine.Membership, identity.MemberId, start.Peers);
-        peerInbox.Introduced = peerDirectory.Introduce;
-        snapshotInstaller.Installed = () =>
+        var tokenLookup = new PeerTokenLookup(transport, machine.Membership, identity.MemberId, clock.Time);
+        var tokens = new SimpleTokens(state, clock, TimeSpan.FromSeconds(options.Security.AuthTokenTtlSeconds), log.LastIndex)
         {
-            peerDirectory.Refresh();
-
-            // The snapshot may contain obsolete records, and callers may wait for a compaction that the installation has stopped.
-            compaction.Request();
+            CatchUp = reads.AskAsync,
+            PeerLookup = tokenLookup,
         };
+        machine.Auth.Tokens = tokens;
 
         // Raft and its thread.
-        var confChanges = new ConfChangeApplier(machine, apply, tracker, state, identity.MemberId, peerDirectory, events);
-        var leaseLeadership = new LessorLeadership(machine.Leases, clock, options.Raft.ElectionTimeoutMs);
+        var confChanges = new ConfChangeApplier(machine, apply, tracker, state, identity.MemberId, peerDirectory, events)
+        {
+            Removed = () => hooks.Value.Removed(),
+        };
         var reusedLeaseIds = new ReusedLeaseIds(state);
         var leaseDecisions = new LeaseDecisions(machine.Leases, leaseLeadership, reusedLeaseIds, clock);
         var commitMessages = new DeferredCommitMessages(clock);
@@ -352,9 +368,6 @@ internal sealed class NodeRuntime : IDisposable
             leaseLeadership, reusedLeaseIds, transport, commitMessages, snapshotInstaller, marks, times);
         var resignation = new Resignation(state, transport, clock, options.Raft);
         var commitDelay = new CommitDelayMeter(options.Raft.HeartbeatIntervalMs);
-        var eventText = new RaftEventText(identity.MemberId, memberNames.Of);
-        var trace = new RaftEvents(events, eventText, options.Raft.HeartbeatIntervalMs, clock.Time);
-        peerInbox.LeaderEnded = trace.LeaderEnded;
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, recovered, memory, machine.AppliedIndex, random, trace));
         void OnTick(long dueTicks)
         {
@@ -370,28 +383,26 @@ internal sealed class NodeRuntime : IDisposable
             holds.Observe(status, clock.NowMs);
             logTrimmer.DropReplicated(status);
             logTrimmer.DropBeyondShare(state.AppliedIndex);
-            apply.RunIfIdle(RunBetweenBatches);
+            apply.RunIfIdle(self.Value.RunBetweenBatches);
         }
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
         var loop = new RaftLoop(
             raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation,
             clock, options.Raft.HeartbeatIntervalMs, OnTick);
-        apply.TermBegan = term =>
-        {
-            inbox.Post(_ => loop.OnTermBegan(term));
-            leaseLeadership.OnTermBegan(term);
-        };
         var driver = new RaftDriver(
             loop, writer, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
         var watchFeeder = new WatchFeeder(machine.Watches, clock, failStop.Trip);
-        return new NodeRuntime
+        bindings.Expect("the storage's reports", () => storageEvents.IsConnected);
+        bindings.Expect("the refusal of requests after a failure", () => failStop.IsGuarding(tracker, reads));
+        bindings.Expect("the tokens of signed-in users", () => machine.Auth.Tokens == tokens);
+        return self.Bind(new NodeRuntime(bindings, hooks)
         {
             Identity = identity,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
             Consensus = new ConsensusParts(
                 state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation),
-            Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller),
+            Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller, tokenLookup),
             Clock = clock,
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),
             Tokens = tokens,
@@ -400,7 +411,7 @@ internal sealed class NodeRuntime : IDisposable
             Events = events,
             FailStop = failStop,
             CampaignsAtOnce = options.Raft.InitialElectionTickAdvance,
-        };
+        });
     }
 
     private static RaftConfig RaftConfigOf(

@@ -130,7 +130,6 @@ internal static partial class NodeServices
         services.AddPart(node => new WriteTrace(node.Consensus.Times, node.Headers.MemberId));
         services.AddPart(node => node.Peers.Transport);
         services.AddPart(node => node.Peers.DataDirectories);
-        services.AddPart(node => node.Peers.Calls);
         services.AddPart(node => node.Peers.Snapshots);
         services.AddPart(node => node.Clock);
         services.AddPart(node => node.Headers);
@@ -198,11 +197,6 @@ internal static partial class NodeServices
     private static IServiceCollection AddSecurity(this IServiceCollection services, SecurityOptions options)
     {
         services.AddSingleton(p => p.GetRequiredService<EtcdStateMachine>().Auth);
-        services.AddSingleton(p => new PeerTokenLookup(
-            p.GetRequiredService<IPeerTransport>(),
-            p.GetRequiredService<EtcdStateMachine>().Membership,
-            p.GetRequiredService<NodeIdentity>().MemberId,
-            p.GetRequiredService<TimeProvider>()));
         services.AddSingleton(p => new PageTickets(
             p.GetRequiredService<IPeerTransport>(),
             () => p.GetRequiredService<EtcdStateMachine>().Membership.OthersThan(p.GetRequiredService<NodeIdentity>().MemberId),
@@ -236,8 +230,11 @@ internal static partial class NodeServices
             p.GetRequiredService<SlowRequestCalls>().DescribeEntryAsync,
             p.GetRequiredService<NodeIdentity>(),
             p.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(FollowServices.CreateGuard);
+        services.AddSingleton<KeyReadBarrier>();
         services.AddSingleton<Proposer>();
-        services.AddSingleton(p => new LearnerGuard(p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeIdentity>().MemberId));
+        services.AddSingleton(p => new LearnerGuard(
+            p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeIdentity>().MemberId, p.GetRequiredService<StandbyGuard>()));
         services.AddSingleton<LeaderCalls>();
         services.AddSingleton<ReconfigurationCheck>();
         services.AddSingleton<LeadershipTransfer>();
@@ -251,13 +248,16 @@ internal static partial class NodeServices
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<KeyValueService>());
         services.AddSingleton<IRunLog>(p => new RunLog(
             p.GetRequiredService<EtcdStateMachine>(),
-            p.GetRequiredService<ReadIndexCoordinator>(),
+            p.GetRequiredService<KeyReadBarrier>(),
             p.GetRequiredService<Authorizer>(),
             p.GetRequiredService<FolderGuard>(),
             p.GetRequiredService<NodeIdentity>().MemberId,
             RunLog.LimitsOf(options.Limits.MaxRequestBytes, p.GetRequiredService<MemoryBudget>().HeapBytes),
             p.GetService<WriteForwarder>() is { } forwarder ? () => forwarder.IsOn : static () => false));
         services.AddSingleton<IRangeSource>(p => p.GetRequiredService<KeyValueService>());
+        services.AddSingleton<LeaseRenewer>();
+        services.AddSingleton<LeaderRetries>();
+        services.AddSingleton<RenewalRouter>();
         services.AddSingleton<LeaseService>();
         services.AddSingleton<ILeaseService>(p => p.GetRequiredService<LeaseService>());
         services.AddSingleton(p => new WatchStreamOptions { MaxKeptBytes = 4 * p.GetRequiredService<ClientMemory>().Events.AllowanceBytes });
@@ -294,15 +294,9 @@ internal static partial class NodeServices
         services.AddSingleton<IRaftLogService, RaftLogService>();
         services.AddSingleton<IRequestTracer, RequestTracer>();
         services.AddSingleton<TraceRecorder>();
-        services.AddSingleton(p =>
-        {
-            TraceRecorder recorder = p.GetRequiredService<TraceRecorder>();
-            return new OptionalPeerCall(PeerMethod.Trace, (request, _) => recorder.AnswerAsync(request));
-        });
         services.AddSingleton<IClientInspector, ClientInspector>();
         services.AddSingleton<WatcherCensus>();
         services.AddSingleton<WatcherFinder>();
-        services.AddSingleton(p => new OptionalPeerCall(PeerMethod.FindWatchers, p.GetRequiredService<WatcherFinder>().AnswerAsync));
         services.AddSingleton<INodeSettingsService, NodeSettingsService>();
         services.AddSingleton<IMaintenanceService, MaintenanceService>();
         return services;
@@ -425,7 +419,7 @@ internal static partial class NodeServices
 
     private static IServiceCollection AddBackground(this IServiceCollection services, NodeOptions options)
     {
-        services.AddSingleton<PeerCallHandlers>();
+        services.AddPeerCalls();
         services.AddSingleton(p => new MemberAnnouncement(
             options.Member.Name, UrlText.Of(options.Member.AdvertiseClientUrls), p.GetRequiredService<MemoryBudget>()));
         services.AddHostedService<HostedNode>();

@@ -26,8 +26,8 @@ internal sealed record StartEnvironment(
 
     public Func<NodeStorage, LoneMember?> ReadLoneMember { get; init; } = LoneMember.Read;
 
-    /// <summary>Only for a member whose peer URLs are derived; null if they are given.</summary>
-    public Func<ClusterStart, OwnUrlProbe>? CreateUrlProbe { get; init; }
+    /// <summary>Called only for a new member whose peer URLs are derived.</summary>
+    public required Func<ClusterStart, OwnUrlProbe> CreateUrlProbe { get; init; }
 }
 
 /// <summary>The data directory during a start. It must be closed before it is opened again or set aside.</summary>

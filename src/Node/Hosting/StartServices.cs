@@ -40,7 +40,7 @@ internal static class StartServices
             services.GetRequiredService<RunningCluster>().ReadMembersAsync,
             services.GetRequiredService<TimeProvider>())
         {
-            CreateUrlProbe = options.Member.ArePeerUrlsDerived ? CreateUrlProbe : null,
+            CreateUrlProbe = CreateUrlProbe,
         };
         return new MemberStart(options, JoinSettings.Of(options), environment, services.GetRequiredService<ILogger<MemberStart>>());
 

@@ -16,20 +16,19 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Watch;
-using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Hosting;
 
@@ -48,20 +47,19 @@ internal sealed class WarmUp : IDisposable
     private static readonly ByteString Key = ByteString.CopyFromUtf8("key");
 
     private readonly MonotonicClock _clock = new(TimeProvider.System);
-    private readonly ConsensusState _consensus = new() { LeaderId = MemberId, Term = Term };
-    private readonly ClientMemory _memory = ClientMemory.CreateDefault();
     private readonly DriverInbox _inbox = new();
     private readonly ApplyLoop _apply;
+    private readonly CoreServices _services;
     private readonly GrpcMethodTable _methods;
     private ulong _lastIndex;
 
     private WarmUp(NodeRuntime node)
     {
-        _consensus.SoleVoter.Establish();
-        var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisions());
-        var tracker = new ProposalTracker(MemberId, DateTimeOffset.UnixEpoch, _clock, MaxBytes, TimeoutMs);
-        _apply = new ApplyLoop(machine, tracker, _clock, _consensus, static _ => { }) { AppliesInline = true };
-        _methods = new GrpcMethodTable(BindServices(node, machine, tracker));
+        CoreParts parts = CreateParts();
+        _apply = parts.Apply;
+        var security = new SecurityOptions { KeepsOriginAddresses = true };
+        _services = new CoreServices(node, parts, security, new LimitOptions { MaxTxnOps = 128 });
+        _methods = new GrpcMethodTable(BindServices(parts));
     }
 
     /// <summary>
@@ -102,38 +100,52 @@ internal sealed class WarmUp : IDisposable
         return warmUp._methods;
     }
 
-    public void Dispose() => _apply.Dispose();
-
-    private IEnumerable<GrpcService> BindServices(NodeRuntime node, EtcdStateMachine machine, ProposalTracker tracker)
+    public void Dispose()
     {
-        var reads = new ReadIndexCoordinator(_inbox, _consensus, _clock, TimeoutMs);
-        var headers = new ResponseHeaders(MemberId, MemberId, _consensus);
-        var authorizer = new Authorizer(machine.Auth, node.Tokens);
-        var proposer = new Proposer(
-            tracker, _inbox, _apply, _consensus, authorizer, machine.Auth, slowRequests: null, admission: null, limits: null,
-            new SecurityOptions { KeepsOriginAddresses = true });
-        var learnerGuard = new LearnerGuard(machine, MemberId);
+        _services.Dispose();
+        _apply.Dispose();
+    }
+
+    /// <summary>The parts of a sole voter that has no threads.</summary>
+    private CoreParts CreateParts()
+    {
+        var state = new ConsensusState(_clock, electionTimeoutMs: 0, new WritePressure(_clock.Time)) { LeaderId = MemberId, Term = Term };
+        state.SoleVoter.Establish();
+        var machine = new EtcdStateMachine(StateMachineOptions.CreateOffline(), new MemoryRevisions());
+        var tracker = new ProposalTracker(MemberId, DateTimeOffset.UnixEpoch, _clock, MaxBytes, TimeoutMs);
+        var apply = new ApplyLoop(machine, tracker, _clock, state, static _ => { })
+        {
+            AppliesInline = true,
+            Meters = new NodeMeters(),
+            Memory = null,
+            ResponseMeter = null,
+            AfterBatch = static _ => { },
+            TermBegan = static _ => { },
+            OverQuota = static () => { },
+        };
+        var reads = new ReadIndexCoordinator(_inbox, state, _clock, TimeoutMs, firstContext: 0, isSingleThreaded: false)
+        {
+            ElectionTimeoutMs = TimeoutMs,
+            Divergence = null,
+            Rules = new ReadRules(),
+            IsLeaderLost = static () => false,
+        };
         var failStop = new FailStop(new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance), NullLogger<FailStop>.Instance);
-        var keys = new KeyValueService(
-            new StateReader(machine, failStop),
-            proposer,
-            reads,
-            headers,
-            new QuotaCheck(machine, node.State.Storage, proposer, headers, limits: null, memory: null),
-            node.State.Compaction,
-            new TrafficMeter(),
-            learnerGuard,
-            authorizer,
-            new LargeReadLimiter(_consensus.Pressure, _memory.Responses),
-            new LimitOptions { MaxTxnOps = 128 });
-        var leaderCalls = new LeaderCalls(node.Peers.Transport, _consensus, _clock, new NodeIdentity(MemberId, MemberId));
-        var watches = new WatchSessions(_memory);
-        var streams = new LeaderlessStreams(_consensus, watches, _clock, new RaftOptions { ElectionTimeoutMs = (int)TimeoutMs });
+        return new CoreParts(machine, state, tracker, _inbox, apply, reads, new ResponseHeaders(MemberId, MemberId, state), _clock, failStop);
+    }
+
+    private IEnumerable<GrpcService> BindServices(CoreParts parts)
+    {
+        var sessions = new WatchSessions(ClientMemory.CreateDefault());
+        var streams = new LeaderlessStreams(parts.State, sessions, _clock, new RaftOptions { ElectionTimeoutMs = (int)TimeoutMs });
+        var watches = new WatchService(
+            parts.Machine, parts.Headers, parts.State, _services.LearnerGuard, _services.Authorizer, streams, sessions,
+            new WatchStreamOptions(), TimeProvider.System);
         using ServiceProvider services = new ServiceCollection()
-            .AddSingleton<IKeyValueService>(keys)
-            .AddSingleton<IRangeSource>(keys)
-            .AddSingleton<ILeaseService>(new LeaseService(machine, proposer, reads, headers, leaderCalls, learnerGuard, authorizer, _clock))
-            .AddSingleton<IWatchService>(new WatchService(machine, headers, _consensus, learnerGuard, authorizer, streams, watches, new WatchStreamOptions(), TimeProvider.System))
+            .AddSingleton<IKeyValueService>(_services.Keys)
+            .AddSingleton<IRangeSource>(_services.Keys)
+            .AddSingleton<ILeaseService>(_services.Leases)
+            .AddSingleton<IWatchService>(watches)
             .BuildServiceProvider();
         return [KeyValueBinding.Bind(services)!, LeaseBinding.Bind(services)!, WatchBinding.Bind(services)!];
     }

@@ -36,7 +36,7 @@ internal static class MomentExport
     {
         using var storage = NodeStorage.Open(source.Storage, source.Disk, TimeProvider.System, new DeferredStorageObserver(new NodeMeters()));
         RecoveredCheckpoint checkpoint = storage.Recovered.Checkpoint!;
-        var machine = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions);
+        var machine = new EtcdStateMachine(StateMachineOptions.CreateOffline(), storage.Revisions);
         machine.Restore(checkpoint.Tables, checkpoint.AppliedIndex, nowMs: 0);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         long length = 0;

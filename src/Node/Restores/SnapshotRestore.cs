@@ -37,7 +37,7 @@ internal static class SnapshotRestore
         using var storage = NodeStorage.Open(target.Storage with { CatchUpEntries = 0 }, target.Disk, time, observer);
 
         // The records are checked while they are written, because a large store would otherwise be read from the disk again.
-        var machine = new EtcdStateMachine(new StateMachineOptions(), storage.Revisions);
+        var machine = new EtcdStateMachine(StateMachineOptions.CreateOffline(), storage.Revisions);
         PendingRestore check = machine.BeginRestore(tables.ToByteArray(), tables.AppliedIndex);
         record.ClusterId = rules.ChooseClusterId(start.Identity.ClusterId, WriteRecords(state, storage, check));
         storage.RestoreFile.Write(record.ToByteArray());

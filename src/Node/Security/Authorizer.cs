@@ -14,11 +14,11 @@ namespace WebEtcd.Node.Security;
 internal sealed class Authorizer(
     AuthStore auth,
     ITokenFormat tokens,
-    LocalSessions? sessions = null,
-    NamedTokens? namedTokens = null,
-    Logins? logins = null,
-    SignOutList? signOuts = null,
-    ReadIndexCoordinator? reads = null) : ICallerService
+    LocalSessions sessions,
+    NamedTokens namedTokens,
+    Logins logins,
+    SignOutList signOuts,
+    ReadIndexCoordinator reads) : ICallerService
 {
     private const int MaxAttempts = 10;
 
@@ -53,7 +53,7 @@ internal sealed class Authorizer(
     bool ICallerService.LacksRootRole(string user) =>
         auth.State is var state && state.CheckRoot(new AuthIdentity(user, state.Revision)) is not null;
 
-    bool ICallerService.MayOnlyRead(string? token) => token is not null && sessions is { HasLeader: false } && sessions.OwnerOf(token, auth.State) is not null;
+    bool ICallerService.MayOnlyRead(string? token) => token is not null && !sessions.HasLeader && sessions.OwnerOf(token, auth.State) is not null;
 
     /// <summary>
     /// Returns the user of the token. Without a token, returns the user of the verified client certificate. The identity is empty if the caller has neither.
@@ -79,7 +79,7 @@ internal sealed class Authorizer(
 
     /// <summary>Like the other overload, but also knows the sessions that pages began without a quorum.</summary>
     public string NameOf(CallContext context) =>
-        IsOn && context is { IsFromPage: true, Token: { } token } && sessions?.NameOf(token, auth.State) is { } owner
+        IsOn && context is { IsFromPage: true, Token: { } token } && sessions.NameOf(token, auth.State) is { } owner
             ? owner
             : NameOf(context.Token, context.CertificateUser);
 
@@ -90,7 +90,7 @@ internal sealed class Authorizer(
     /// <exception cref="EtcdException">The caller's named token has ended, or its limits forbid the request.</exception>
     public ValueTask<RequestHeader> CreateHeaderAsync(InternalRaftRequest request, AuthIdentity caller, CallContext context) => caller.Token is null
         ? new(new RequestHeader { Username = caller.User ?? "", AuthRevision = caller.Revision })
-        : namedTokens!.CreateHeaderAsync(request, caller, context);
+        : namedTokens.CreateHeaderAsync(request, caller, context);
 
     /// <exception cref="EtcdException">The caller is not a valid user.</exception>
     public async ValueTask RequireUserAsync(CallContext context)
@@ -162,7 +162,7 @@ internal sealed class Authorizer(
         }
 
         return error is null
-            ? new WatchCheck(state, null, identity, identity.Token is { } token ? namedTokens!.Track(token.Id) : null)
+            ? new WatchCheck(state, null, identity, identity.Token is { } token ? namedTokens.Track(token.Id) : null)
             : new WatchCheck(state, error, default, null);
     }
 
@@ -200,7 +200,7 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Comes before keys and the rights of root. Status and findings do without it, because they are needed most without a quorum.</summary>
-    private ValueTask CatchUpAsync(CallContext context) => IsOn && namedTokens is not null && context.Token is { } token
+    private ValueTask CatchUpAsync(CallContext context) => IsOn && context.Token is { } token
         ? namedTokens.CatchUpAsync(BasicCredentials.Parse(token)?.Password ?? token, context)
         : default;
 
@@ -211,7 +211,7 @@ internal sealed class Authorizer(
         {
             AuthState state = auth.State;
             AuthIdentity identity = await IdentifyAsync(state, context);
-            if (identity.User is { } user && auth.State.FindUser(user) is null && reads?.IsLeaderLost() == false)
+            if (identity.User is { } user && auth.State.FindUser(user) is null && !reads.IsLeaderLost())
             {
                 // A JWT or a certificate can name a user whose entry this member has not applied yet.
                 await reads.WaitAsync(context);
@@ -234,12 +234,12 @@ internal sealed class Authorizer(
 
         if (context.Token is { } token)
         {
-            if (context.IsFromPage && sessions?.OwnerOf(token, state) is { } owner)
+            if (context.IsFromPage && sessions.OwnerOf(token, state) is { } owner)
             {
                 return new AuthIdentity(owner, state.Revision);
             }
 
-            if (context.AcceptsPassword && logins is not null && BasicCredentials.Parse(token) is { } credentials)
+            if (context.AcceptsPassword && BasicCredentials.Parse(token) is { } credentials)
             {
                 return await IdentifyByNamedTokenAsync(credentials.Password, credentials.Name, state, context)
                     ?? await logins.IdentifyAsync(credentials, context);
@@ -250,7 +250,7 @@ internal sealed class Authorizer(
                 return await IdentifyByNamedTokenAsync(token, user: null, state, context) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
             }
 
-            AuthIdentity? identity = signOuts?.Contains(token) == true
+            AuthIdentity? identity = signOuts.Contains(token)
                 ? null
                 : await tokens.ReadAsync(token, state.Revision, context.Cancellation);
             return identity ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
@@ -260,7 +260,7 @@ internal sealed class Authorizer(
     }
 
     private async ValueTask<AuthIdentity?> IdentifyByNamedTokenAsync(string text, string? user, AuthState state, CallContext context) =>
-        namedTokens is not null && await namedTokens.VerifyAsync(text, user, context) is { } token
+        await namedTokens.VerifyAsync(text, user, context) is { } token
             ? new AuthIdentity(token.User, state.Revision, TokenScope.Of(token))
             : null;
 
@@ -272,11 +272,11 @@ internal sealed class Authorizer(
         }
 
         return BasicCredentials.Parse(token) is { } credentials
-            ? logins?.WasVerified(credentials) == true ? credentials.Name : null
+            ? logins.WasVerified(credentials) ? credentials.Name : null
             : tokens.OwnerOf(token);
     }
 
-    private NamedTokenRow? FindNamedToken(string token) => namedTokens?.Find(BasicCredentials.Parse(token)?.Password ?? token);
+    private NamedTokenRow? FindNamedToken(string token) => namedTokens.Find(BasicCredentials.Parse(token)?.Password ?? token);
 
     private static void ThrowIfError(EtcdError? error)
     {

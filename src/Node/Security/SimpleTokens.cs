@@ -30,11 +30,11 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
     private long _invalidationCount;
     private volatile TaskCompletionSource _cleared = NewSignal();
 
-    /// <summary>Looks up tokens that this member does not have; null to reject such tokens.</summary>
-    public IPeerTokenLookup? PeerLookup { get; set; }
+    /// <summary>Looks up tokens that this member does not have.</summary>
+    public required IPeerTokenLookup PeerLookup { get; init; }
 
     /// <summary>Returns a task that completes when this member has applied all acknowledged entries.</summary>
-    public Func<Task>? CatchUp { get; set; }
+    public required Func<Task> CatchUp { get; init; }
 
     public TokenDraft Begin()
     {
@@ -220,7 +220,7 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
         try
         {
             // An index beyond the read index is of another log, for example from before a restore. Waiting would not help.
-            Task? caughtUp = state.AppliedIndex < index ? CatchUp?.Invoke() : null;
+            Task? caughtUp = state.AppliedIndex < index ? CatchUp() : null;
             long deadlineMs = clock.NowMs + MaxWaitMs;
             while (state.AppliedIndex < index && caughtUp is not { IsCompleted: true } && clock.NowMs < deadlineMs)
             {
@@ -241,14 +241,14 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
     private async ValueTask<StoredToken?> LookUpOnPeersAsync(string fingerprint, ulong index, CancellationToken cancellation)
     {
         // If the authentication was not applied here in time, it was never applied or this member is far behind.
-        if (PeerLookup is not { } lookup || state.AppliedIndex < index)
+        if (state.AppliedIndex < index)
         {
             return null;
         }
 
         long invalidationCount = ReadInvalidations();
         var request = new FindTokenRequest { Fingerprint = fingerprint, Index = index, AppliedIndex = state.AppliedIndex };
-        if (await lookup.FindAsync(request, cancellation) is not { } response)
+        if (await PeerLookup.FindAsync(request, cancellation) is not { } response)
         {
             return null;
         }

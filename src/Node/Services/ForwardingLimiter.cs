@@ -20,6 +20,17 @@ internal sealed class ForwardingLimiter(int maxSlots, int maxSlotsPerStream)
     private readonly Queue<Caller> _waitingCallers = [];
     private int _freeSlots = maxSlots;
 
+    public int UsedSlots
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _callers.Values.Sum(static caller => caller.Slots);
+            }
+        }
+    }
+
     public static ForwardingLimiter ForLeader() => new(MaxCallsToLeader, MaxCallsToLeader);
 
     /// <summary>Takes a slot. Call <see cref="Release"/> with the same context.</summary>

@@ -19,7 +19,7 @@ namespace WebEtcd.Node.Services;
 internal sealed class KeyValueService(
     StateReader reader,
     Proposer proposer,
-    ReadIndexCoordinator reads,
+    KeyReadBarrier reads,
     ResponseHeaders headers,
     QuotaCheck quota,
     CompactionWorker compaction,
@@ -43,7 +43,7 @@ internal sealed class KeyValueService(
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
-            await reads.WaitForKeysAsync(context);
+            await reads.WaitAsync(context);
         }
 
         RangeResponse response = await ReadWholeAsync(
@@ -114,7 +114,7 @@ internal sealed class KeyValueService(
         {
             if (!TxnKind.IsSerializable(request))
             {
-                await reads.WaitForKeysAsync(context);
+                await reads.WaitAsync(context);
             }
 
             response = await ReadWholeAsync(
@@ -196,7 +196,7 @@ internal sealed class KeyValueService(
         if (!request.Serializable)
         {
             learnerGuard.RequireVoter();
-            await reads.WaitForKeysAsync(context);
+            await reads.WaitAsync(context);
         }
 
         RangeAnswer answer = await OpenPermittedAsync(request, context);

@@ -7,8 +7,9 @@ using WebEtcd.StateMachine.Lease;
 namespace WebEtcd.Node.Services;
 
 /// <summary>Renews leases on the leader.</summary>
+/// <param name="observer">Only a standby has one.</param>
 internal sealed class LeaseRenewer(
-    EtcdStateMachine stateMachine, Proposer proposer, ReadIndexCoordinator reads, MonotonicClock clock, ILeaseObserver? observer)
+    EtcdStateMachine stateMachine, Proposer proposer, ReadIndexCoordinator reads, MonotonicClock clock, ILeaseObserver? observer = null)
 {
     public static readonly EtcdError NotPrimary = new(StatusCode.Unknown, "not a primary lessor");
 

@@ -18,24 +18,23 @@ namespace WebEtcd.Node.Services;
 internal sealed class LeaseService(
     EtcdStateMachine stateMachine,
     Proposer proposer,
+    LeaseRenewer renewer,
+    RenewalRouter renewals,
+    LeaderRetries retries,
     ReadIndexCoordinator reads,
     ResponseHeaders headers,
     LeaderCalls leaderCalls,
     LearnerGuard learnerGuard,
     Authorizer authorizer,
     MonotonicClock clock,
-    ILeaseObserver? observer = null,
-    IndexMemory? memory = null,
-    MemoryBudget? budget = null) : ILeaseService, IDisposable
+    IndexMemory? memory,
+    MemoryBudget? budget) : ILeaseService, IDisposable
 {
     /// <summary>The memory of a key in a response besides its name.</summary>
     private const int KeyOverheadBytes = 64;
 
     /// <summary>The keys of a lease are listed before their memory is known, so under a memory limit only one call lists them at a time.</summary>
     private readonly SemaphoreSlim _listing = new(1);
-
-    private readonly LeaseRenewer _renewer = new(stateMachine, proposer, reads, clock, observer);
-    private readonly ForwardingLimiter _forwarding = ForwardingLimiter.ForLeader();
 
     public void Dispose() => _listing.Dispose();
 
@@ -89,43 +88,8 @@ internal sealed class LeaseService(
 
         // Set the header before the renewal, so that its revision is not later than the state in which the lease is renewed.
         var response = new LeaseKeepAliveResponse { Header = headers.At(stateMachine.Kv.CurrentRevision), ID = request.ID };
-        bool hasSlot = false;
-        int attempts = 0;
-        try
-        {
-            response.TTL = await RunOnLeaderAsync(() => _renewer.RenewAsync(request.ID, context.Cancellation), ForwardAsync, context);
-            return response;
-        }
-        finally
-        {
-            if (hasSlot)
-            {
-                _forwarding.Release(context);
-            }
-        }
-
-        // The slot is kept between attempts, which limits the retries during an election too.
-        async ValueTask<long> ForwardAsync()
-        {
-            if (!hasSlot)
-            {
-                await _forwarding.TakeAsync(context);
-                hasSlot = true;
-                if (leaderCalls.IsLeader)
-                {
-                    return await _renewer.RenewAsync(request.ID, context.Cancellation);
-                }
-            }
-
-            if (++attempts % MaxAttemptsIfLeaderIsRequired == 0)
-            {
-                FailWaitersAfter(attempts);
-            }
-
-            LeaseKeepAliveResponse answer = await leaderCalls.CallUnlessLeaderChangesAsync(
-                PeerMethod.LeaseKeepAlive, request, LeaseKeepAliveResponse.Parser.ParseFrom, context.Cancellation);
-            return answer.TTL;
-        }
+        response.TTL = await renewals.RenewAsync(request, context);
+        return response;
     }
 
     /// <summary>Handles a renewal that a follower forwarded to this leader.</summary>
@@ -133,12 +97,12 @@ internal sealed class LeaseService(
     {
         RequireLeader();
         LeaseKeepAliveRequest keepAlive = LeaseKeepAliveRequest.Parser.ParseFrom(request.Span);
-        long ttl = await _renewer.RenewAsync(keepAlive.ID, cancellation);
+        long ttl = await renewer.RenewAsync(keepAlive.ID, cancellation);
         return new LeaseKeepAliveResponse { ID = keepAlive.ID, TTL = ttl }.ToByteArray();
     }
 
     /// <summary>Number of renewals by this member as the leader.</summary>
-    public Counter Renewals => _renewer.Renewals;
+    public Counter Renewals => renewer.Renewals;
 
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
     {
@@ -262,17 +226,6 @@ internal sealed class LeaseService(
         }
     }
 
-    private static readonly TimeSpan LeaderRetryInterval = TimeSpan.FromMilliseconds(50);
-    private const int MaxAttempts = 100;
-
-    /// <summary>Enough for a handover. A client that requires a leader then tries another member, while its lease still lasts.</summary>
-    private const int MaxAttemptsIfLeaderIsRequired = 20;
-
-    private static int MaxAttemptsOf(CallContext context) => context.RequireLeader ? MaxAttemptsIfLeaderIsRequired : MaxAttempts;
-
-    /// <summary>Renewals that wait for a slot would find no leader either. They must not begin their own attempts only after these.</summary>
-    private void FailWaitersAfter(int attempts) => _forwarding.FailWaiters(waiter => attempts >= MaxAttemptsOf(waiter));
-
     private void RequireLeader()
     {
         if (!leaderCalls.IsLeader)
@@ -287,28 +240,18 @@ internal sealed class LeaseService(
     /// </summary>
     private async ValueTask<TResponse> RunOnLeaderAsync<TResponse>(Func<ValueTask<TResponse>> runLocally, Func<ValueTask<TResponse>> forwardToLeader, CallContext context)
     {
-        int maxAttempts = MaxAttemptsOf(context);
         for (int attempt = 1; ; attempt++)
         {
             try
             {
                 return await (leaderCalls.IsLeader ? runLocally() : forwardToLeader());
             }
-            catch (EtcdException error)
-                when (attempt < maxAttempts && IsLeaderChange(error.Error) && !(context.AcceptsLocalState && reads.IsLeaderLost()))
+            catch (EtcdException error) when (retries.MayRetry(attempt, error.Error, context))
             {
-                await Task.Delay(LeaderRetryInterval, clock.Time, context.Cancellation);
+                await retries.PauseAsync(context);
             }
         }
     }
-
-    /// <summary>
-    /// Whether to retry because leadership is changing. A timeout is not retried: it means that no quorum confirms the leader. The error makes the client try
-    /// another member, which may already have a new leader.
-    /// </summary>
-    private static bool IsLeaderChange(EtcdError error) =>
-        error == EtcdErrors.NotLeader || error == LeaseRenewer.NotPrimary
-        || (error.Code == StatusCode.Unavailable && error != EtcdErrors.Stopped && error != EtcdErrors.Timeout);
 
     private static long CreateId()
     {

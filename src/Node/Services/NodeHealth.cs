@@ -13,6 +13,7 @@ internal sealed class NodeHealth(
     EtcdStateMachine stateMachine,
     StateReader reader,
     ReadIndexCoordinator reads,
+    StandbyGuard standby,
     ConsensusState state,
     ResponseHeaders headers,
     IPeerTransport peers,
@@ -48,7 +49,7 @@ internal sealed class NodeHealth(
     public async ValueTask LinearizableReadAsync(CancellationToken cancellation)
     {
         await reads.WaitAsync(new CallContext { Cancellation = cancellation });
-        if (reads.SourceBarrier is { } barrier)
+        if (standby.SourceBarrier is { } barrier)
         {
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             timeLimit.CancelAfter(SourceTimeout);

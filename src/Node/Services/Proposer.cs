@@ -24,6 +24,7 @@ internal sealed class Proposer(
     ConsensusState state,
     Authorizer authorizer,
     AuthStore auth,
+    StandbyGuard standby,
     SlowRequestRecorder? slowRequests,
     WriteAdmission? admission,
     FolderGuard? limits,
@@ -42,19 +43,13 @@ internal sealed class Proposer(
             + "Retry, or use another member. If it happens often, check the CPUs and the disk of this member, or write less.",
     };
 
-    /// <summary>Returns the error for a request of a client that this cluster must not accept. Null on nodes without --follow.</summary>
-    public Func<InternalRaftRequest, EtcdError?>? ClientGuard { get; set; }
-
     /// <param name="request">The request. This method sets its id and, if authentication is on, the name of its user.</param>
     /// <param name="isPriority">Allows the larger backlog that is reserved for lease revocations.</param>
     /// <exception cref="EtcdException">Applying the request failed, or the request was not committed in time.</exception>
     public ValueTask<TResponse> ProposeAsync<TResponse>(InternalRaftRequest request, CallContext context, bool isPriority = false)
         where TResponse : class, IMessage
     {
-        if (ClientGuard?.Invoke(request) is { } refusal)
-        {
-            throw new EtcdException(refusal);
-        }
+        standby.RequireWritable(request);
 
         // Logins and alarms go through the log, but are no writes of data.
         if (request is { Authenticate: null, Alarm: null })
@@ -73,11 +68,7 @@ internal sealed class Proposer(
     {
         var header = new RequestHeader { Username = AuthState.Root, AuthRevision = authRevision, IsOwnPassword = true };
         var request = new InternalRaftRequest { Header = header, AuthUserChangePassword = change };
-        if (ClientGuard?.Invoke(request) is { } refusal)
-        {
-            throw new EtcdException(refusal);
-        }
-
+        standby.RequireWritable(request);
         await ProposeOnceAsync<AuthUserChangePasswordResponse>(request, context, isPriority: false);
     }
 

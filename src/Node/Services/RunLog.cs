@@ -13,7 +13,7 @@ namespace WebEtcd.Node.Services;
 /// <param name="isForwarding">Whether writes go to another cluster at the moment.</param>
 internal sealed class RunLog(
     EtcdStateMachine machine,
-    ReadIndexCoordinator reads,
+    KeyReadBarrier reads,
     Authorizer authorizer,
     FolderGuard folders,
     ulong memberId,
@@ -39,7 +39,7 @@ internal sealed class RunLog(
         // Each open page asks with every change of the cluster.
         if (!context.IsFromPage)
         {
-            await reads.WaitForKeysAsync(context);
+            await reads.WaitAsync(context);
         }
 
         IReadOnlyList<RunRecord> runs = machine.Runs.All;

@@ -70,7 +70,7 @@ internal static class Recovery
 
     public static EtcdStateMachine RecoverStateMachine(
         NodeOptions options, NodeIdentity identity, NodeStorage storage, MonotonicClock clock, MemoryBudget memory,
-        LeaseTimes? leaseTimes = null)
+        Func<LeaseTimes, LeaseTimes> adjustLeaseTimes)
     {
         long electionMs = options.Raft.ElectionTimeoutMs;
         EtcdStateMachine stateMachine = null!;
@@ -94,7 +94,7 @@ internal static class Recovery
 
                 // As in etcd: one and a half election timeouts, in whole seconds.
                 MinLeaseTtlSeconds = ((3 * electionMs / 2) + 999) / 1000,
-                LeaseTimes = leaseTimes ?? LeaseTimes.Of(electionMs),
+                LeaseTimes = adjustLeaseTimes(LeaseTimes.Of(electionMs)),
             },
             storage.Revisions);
         RecoveredCheckpoint? checkpoint = storage.Recovered.Checkpoint;

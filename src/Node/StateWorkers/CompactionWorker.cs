@@ -4,6 +4,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.StateWorkers;
 
@@ -11,7 +12,8 @@ namespace WebEtcd.Node.StateWorkers;
 /// Deletes the records of compacted revisions, on its own thread. Clients see a compaction before this starts. A run that a stop or crash interrupts continues after
 /// the next start. While it is idle, it checks every second whether a purge has become due.
 /// </summary>
-internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters meters, TimeProvider time, FailStop failStop) : IDisposable
+internal sealed partial class CompactionWorker(
+    EtcdStateMachine stateMachine, NodeMeters meters, TimeProvider time, FailStop failStop, ILogger<CompactionWorker> logger) : IDisposable
 {
     private const int ReaderPollMs = 20;
     private const int PurgePollMs = 1000;
@@ -137,7 +139,7 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
 
                 // A compaction frees many objects of the key index. A full collection that blocks would then stop a node with a million keys for 300 ms.
                 GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
-                stateMachine.Kv.CompactPhysically(() => _isStopping || (isInterrupted |= _holdCount > 0));
+                stateMachine.Kv.CompactPhysically(() => _isStopping || (isInterrupted |= _holdCount > 0), LogPurge);
                 GCSettings.LatencyMode = GCLatencyMode.Interactive;
                 meters.Compaction.Record(Stopwatch.GetElapsedTime(startedAt));
                 meters.LastCompactionUnixSeconds = time.GetUtcNow().ToUnixTimeSeconds();
@@ -224,6 +226,17 @@ internal sealed class CompactionWorker(EtcdStateMachine stateMachine, NodeMeters
             return finished;
         }
     }
+
+    private void LogPurge(PurgeReason reason) => Purges(reason switch
+    {
+        PurgeReason.Memory => "they take too much of the memory for keys",
+        PurgeReason.Disk => "the disk is nearly full",
+        PurgeReason.Quota => "the store is close to its quota",
+        _ => "a client has requested a defragmentation",
+    });
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Purging obsolete records, which may rewrite the whole store, because {Reason}")]
+    private partial void Purges(string reason);
 
     private sealed class Hold(CompactionWorker worker) : IDisposable
     {

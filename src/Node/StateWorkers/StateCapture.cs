@@ -12,7 +12,7 @@ internal sealed class StateCapture(EtcdStateMachine stateMachine) : IDisposable
     private volatile bool _disposed;
 
     /// <summary>Called with each request, so that an idle member need not wait for its next tick.</summary>
-    public Action? Requested { get; set; }
+    public required Action Requested { get; init; }
 
     /// <summary>Returns the state at some moment after this call. The caller must hold off compactions from before the call until it has read the history.</summary>
     public Task<CapturedState> CaptureAsync()
@@ -24,7 +24,7 @@ internal sealed class StateCapture(EtcdStateMachine stateMachine) : IDisposable
             FailRequests();
         }
 
-        Requested?.Invoke();
+        Requested();
         return request.Task;
     }
 

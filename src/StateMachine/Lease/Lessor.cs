@@ -34,13 +34,12 @@ public sealed class Lessor
     private bool _isExpiryHeld;
 
     /// <param name="minTtlSeconds">Minimum time to live, at least 1. A shorter time is raised to the minimum.</param>
-    /// <param name="times">Null for those of the default election timeout.</param>
-    public Lessor(long minTtlSeconds, LeaseTimes? times = null)
+    public Lessor(long minTtlSeconds, LeaseTimes times)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(minTtlSeconds, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(minTtlSeconds, MaxTtlSeconds);
         _minTtlSeconds = minTtlSeconds;
-        _countdown = new LeaseCountdown(times ?? LeaseTimes.Of(electionTimeoutMs: 1000));
+        _countdown = new LeaseCountdown(times);
     }
 
     public int Count

@@ -49,7 +49,7 @@ internal sealed class Compactor(MvccStore store)
 
     public bool IsPending => FinishedRevision < store.CompactedRevision || RequestedPurge >= 0 || Volatile.Read(ref _pausedRevision) > 0;
 
-    public bool IsPurgeDue => !IsPending && NeedsPurge(FinishedRevision);
+    public bool IsPurgeDue => !IsPending && FindReason(FinishedRevision) != PurgeReason.None;
 
     public bool IsAwaitingCheckpoint => FinishedRevision >= Volatile.Read(ref _deletionLimit) && FinishedRevision < store.CompactedRevision;
 
@@ -90,7 +90,7 @@ internal sealed class Compactor(MvccStore store)
         Volatile.Write(ref _purgedRevision, purgedRevision);
     }
 
-    public bool Run(Func<bool> shouldStop)
+    public bool Run(Func<bool> shouldStop, Action<PurgeReason>? purgeBegins)
     {
         int generation;
         long revision;
@@ -107,7 +107,9 @@ internal sealed class Compactor(MvccStore store)
         }
 
         bool hasRunBefore = revision <= FinishedRevision;
-        if (hasRunBefore && _pausedRevision == 0 && !NeedsPurge(revision))
+        bool isOnlyPurge = hasRunBefore && _pausedRevision == 0;
+        PurgeReason reason = isOnlyPurge || IsPurgeRequested(revision) ? FindReason(revision) : PurgeReason.None;
+        if (isOnlyPurge && reason == PurgeReason.None)
         {
             return !IsPending;
         }
@@ -133,6 +135,12 @@ internal sealed class Compactor(MvccStore store)
         bool isLazy = !hasRunBefore && !IsPurgeRequested(revision);
         do
         {
+            if (reason != PurgeReason.None)
+            {
+                purgeBegins?.Invoke(reason);
+                purgeBegins = null;
+            }
+
             CompactionResult result = store.Store.Compact(record => !IsStoreReplaced() && IsObsolete(record, revision, kept), MustStop, isLazy);
             if (!TryEndPass(revision, generation, result, MustStop()))
             {
@@ -140,8 +148,9 @@ internal sealed class Compactor(MvccStore store)
             }
 
             isLazy = false;
+            reason = FindReason(revision);
         }
-        while (NeedsPurge(revision));
+        while (reason != PurgeReason.None);
 
         return !IsPending;
     }
@@ -149,7 +158,10 @@ internal sealed class Compactor(MvccStore store)
     /// <summary>A requested purge of a later compaction covers this one too, so it does not count.</summary>
     private bool IsPurgeRequested(long revision) => RequestedPurge is >= 0 and long requested && requested <= revision;
 
-    private bool NeedsPurge(long revision) => CleanRevision < revision && (IsPurgeRequested(revision) || FindPurgeReason() != PurgeReason.None);
+    private PurgeReason FindReason(long revision) =>
+        CleanRevision >= revision ? PurgeReason.None
+        : IsPurgeRequested(revision) ? PurgeReason.Request
+        : FindPurgeReason();
 
     private bool TryEndPass(long revision, int generation, CompactionResult result, bool isStopped)
     {

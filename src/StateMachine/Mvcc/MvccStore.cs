@@ -120,8 +120,9 @@ public sealed class MvccStore : IEventHistory
     /// meanwhile. It executes only the compactions in the last serialized tables, because a checkpoint without the deleted records must name the compaction
     /// that deleted them. In a large store some records stay until it is worth moving their neighbours, unless a purge is requested or due.
     /// </summary>
+    /// <param name="purgeBegins">Called at most once, if this run purges the store.</param>
     /// <returns>True if no compaction is pending; false if this compaction was stopped or must wait, or a newer compaction is pending.</returns>
-    public bool CompactPhysically(Func<bool> shouldStop) => Compactor.Run(shouldStop);
+    public bool CompactPhysically(Func<bool> shouldStop, Action<PurgeReason>? purgeBegins = null) => Compactor.Run(shouldStop, purgeBegins);
 
     /// <summary>
     /// Makes <see cref="CompactPhysically"/> delete all obsolete records of the compactions so far, however many other records it has to move.

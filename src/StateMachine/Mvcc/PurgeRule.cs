@@ -11,13 +11,14 @@ public readonly record struct ObsoleteCost(long DiskBytes, long MemoryBytes, lon
 /// <param name="ToleratedStoreBytes">Above this size, alerts on the quota fire.</param>
 public readonly record struct PurgeRoom(long IndexBytes, long IndexLimitBytes, long StoreBytes, long ToleratedStoreBytes, long FreeDiskBytes);
 
-/// <summary>The resource that needs a purge.</summary>
+/// <summary>The resource that needs a purge, or the request for one.</summary>
 public enum PurgeReason
 {
     None,
     Memory,
     Quota,
     Disk,
+    Request,
 }
 
 /// <summary>

@@ -34,9 +34,9 @@ public sealed class WatchableStore
 
     /// <param name="history">The history that watchers read if they start in the past or fall behind.</param>
     /// <param name="options">Null for the defaults.</param>
-    public WatchableStore(IEventHistory history, WatchOptions? options = null)
+    public WatchableStore(IEventHistory history, WatchOptions settings)
     {
-        WatchOptions settings = options ?? new WatchOptions();
+        ArgumentNullException.ThrowIfNull(settings);
         History = history;
         _maxWatchers = settings.MaxWatchers;
         _memory = settings.Memory ?? new MemoryShare("watchers", long.MaxValue);

@@ -137,14 +137,14 @@ public sealed class AuditTrailTests
         await using AuditedNode audited = await StartAsync("--audit-log-reads");
         AuthNode node = audited.Node;
         await node.EnableAsync();
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        node.LoseLeader();
         var login = new AuthenticateRequest { Name = "root", Password = "rpw" };
         string token = (await node.Auth.AuthenticateAsync(login, new CallContext { IsFromPage = true, AcceptsLocalState = true })).Token;
         var page = new CallContext { Token = token, IsFromPage = true, AcceptsLocalState = true };
         int before = (await audited.LinesAsync()).Length;
 
         await node.Keys.RangeAsync(new RangeRequest { Key = Bytes("k") }, page);
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => false;
+        node.RegainLeader();
         await node.Keys.PutAsync(new PutRequest { Key = Bytes("k") }, page);
         await RefusedAsync(() => node.Keys.PutAsync(new PutRequest { Key = Bytes("k") }, new CallContext { Token = token }));
 

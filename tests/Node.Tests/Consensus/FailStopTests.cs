@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
@@ -13,7 +14,7 @@ public sealed class FailStopTests
 
     private readonly Lifetime _lifetime = new();
     private readonly ProposalTracker _tracker = new(1, DateTimeOffset.UnixEpoch, Clock, 1024, 1000);
-    private readonly ReadIndexCoordinator _reads = new(new DriverInbox(), new ConsensusState(), Clock, 1000);
+    private readonly ReadIndexCoordinator _reads = TestParts.Reads(new DriverInbox(), TestParts.State(), Clock, 1000);
 
     [Theory]
     [InlineData(true)]

@@ -1,4 +1,6 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Pacing;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Consensus;
@@ -11,7 +13,8 @@ public sealed class LeaderPresenceTests
     private readonly MovedClock _clock = new();
     private readonly ConsensusState _state;
 
-    public LeaderPresenceTests() => _state = new ConsensusState { Leader = new LeaderPresence(_clock, ElectionTimeout) };
+    public LeaderPresenceTests() =>
+        _state = new ConsensusState(new MonotonicClock(_clock), (int)ElectionTimeout.TotalMilliseconds, new WritePressure(_clock));
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 

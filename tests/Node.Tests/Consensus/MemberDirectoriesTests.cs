@@ -12,6 +12,7 @@ using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Testing.Disk;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Consensus;
 
@@ -20,7 +21,7 @@ public sealed class MemberDirectoriesTests : IDisposable
 {
     private static readonly Storage.StorageOptions s_options = new() { DataDirectory = "/data", WalSegmentBytes = 1 << 20 };
     private readonly SimulatedDisk _disk = new();
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new EmptyRevisions());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new EmptyRevisions());
     private NodeStorage _storage;
     private MemberDirectories _directories;
 

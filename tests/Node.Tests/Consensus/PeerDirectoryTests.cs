@@ -3,13 +3,14 @@ using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Peers;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Consensus;
 
 public sealed class PeerDirectoryTests : IAsyncDisposable
 {
     private readonly FakeLinks _links = new();
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new EmptyRevisions());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new EmptyRevisions());
     private ulong _applied;
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();

@@ -38,7 +38,7 @@ public sealed class RaftDriverTests : IDisposable
         var failStop = new FailStop(new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance), NullLogger<FailStop>.Instance);
         var environment = new NodeEnvironment(_disk, TimeProvider.System, (_, _) => _links);
         _node = NodeRuntime.Open(options, environment, _ => start, failStop, NullLoggerFactory.Instance);
-        _node.Start();
+        _node.Start(TestParts.NoHooks);
     }
 
     private ulong Acknowledged

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
@@ -12,7 +13,7 @@ public sealed class ReadIndexCoordinatorTests
 {
     private readonly ManualTime _time = new();
     private readonly DriverInbox _inbox = new();
-    private readonly ConsensusState _state = new();
+    private readonly ConsensusState _state = TestParts.State();
 
     [Fact]
     public void A_sole_voter_answers_at_once()
@@ -59,9 +60,8 @@ public sealed class ReadIndexCoordinatorTests
     [Fact]
     public async Task A_caller_that_accepts_local_state_waits_only_while_there_is_a_leader()
     {
-        ReadIndexCoordinator reads = NewCoordinator();
         bool lost = false;
-        reads.IsLeaderLost = () => lost;
+        ReadIndexCoordinator reads = NewCoordinator(() => lost);
         Task page = reads.WaitAsync(new CallContext { AcceptsLocalState = true }).AsTask();
         Task client = reads.WaitAsync(CallContext.None).AsTask();
         _time.Advance(TimeSpan.FromMilliseconds(200));
@@ -335,5 +335,6 @@ public sealed class ReadIndexCoordinatorTests
 
     private ReadOnlyMemory<byte> Asked() => Assert.Single(_inbox.Take().Reads);
 
-    private ReadIndexCoordinator NewCoordinator() => new(_inbox, _state, new MonotonicClock(_time), timeoutMs: 7000);
+    private ReadIndexCoordinator NewCoordinator(Func<bool>? isLeaderLost = null) =>
+        TestParts.Reads(_inbox, _state, new MonotonicClock(_time), timeoutMs: 7000, isLeaderLost);
 }

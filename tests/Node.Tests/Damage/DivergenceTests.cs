@@ -8,12 +8,13 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.StateMachine;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Damage;
 
 public sealed class DivergenceTests : IAsyncDisposable
 {
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new EmptyRevisions());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new EmptyRevisions());
     private readonly FakeLinks _links = new();
     private readonly DivergenceCheck _check;
     private int _asked;

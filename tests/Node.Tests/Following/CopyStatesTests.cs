@@ -19,7 +19,7 @@ public sealed class CopyStatesTests
 {
     private const long Lease = 9;
 
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new MemoryRevisionStore());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new MemoryRevisionStore());
     private readonly SettableTime _time = new();
     private readonly CopyCluster _cluster;
     private ulong _index;
@@ -27,7 +27,7 @@ public sealed class CopyStatesTests
     public CopyStatesTests()
     {
         _machine.Restore(default, 0, 0);
-        var state = new ConsensusState();
+        ConsensusState state = TestParts.State();
         _cluster = new CopyCluster(_machine, proposer: null!, reads: null!, state, new ResponseHeaders(5, 1, state), hash: null!, _time);
         Apply(new InternalRaftRequest { LeaseGrant = new LeaseGrantRequest { ID = Lease, TTL = 10 } });
         Apply(new InternalRaftRequest { Put = new PutRequest { Key = ByteString.CopyFromUtf8("lock"), Lease = Lease } });

@@ -19,7 +19,7 @@ public sealed class EtcdCopyTests : IAsyncDisposable
     private const int Keys = 12;
     private static readonly CancellationToken None = CancellationToken.None;
 
-    private readonly EtcdStateMachine _copy = new(new StateMachineOptions(), new MemoryRevisionStore());
+    private readonly EtcdStateMachine _copy = new(TestState.Options, new MemoryRevisionStore());
     private readonly Random _random = new(7);
     private SourceConnection _connection = null!;
     private EtcdSource _source = null!;

@@ -16,7 +16,7 @@ namespace WebEtcd.Node.Tests.Limits;
 public sealed class FolderRateTests
 {
     private readonly SteppedTime _time = new();
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new MemoryRevisionStore());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new MemoryRevisionStore());
     private readonly MemoryShare _memory = new("writes", 1 << 20);
     private readonly FolderGuard _guard;
 

@@ -46,7 +46,7 @@ public sealed class ArrivingIndexTests
 
     private static EtcdStateMachine Start(MemoryRevisionStore store)
     {
-        var machine = new EtcdStateMachine(new StateMachineOptions { MemberId = 7 }, store);
+        var machine = new EtcdStateMachine(TestState.Options with { MemberId = 7 }, store);
         machine.Restore(default, 0, 0);
         return machine;
     }

@@ -15,7 +15,7 @@ public sealed class SlowDiskHandoverTests : IDisposable
 
     private readonly ManualTime _time = new();
     private readonly DriverInbox _inbox = new();
-    private readonly ConsensusState _state = new() { Term = 4, Role = RaftRole.Leader };
+    private readonly ConsensusState _state = TestParts.State(term: 4, role: RaftRole.Leader);
     private readonly Dictionary<ulong, MemberView> _views = [];
     private readonly Dictionary<ulong, MemberProgress> _progress = [];
     private readonly List<string> _events = [];

@@ -9,7 +9,7 @@ namespace WebEtcd.Node.Tests.Observation;
 
 public sealed class ChangeTimeFindingsTests
 {
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new MemoryRevisionStore());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new MemoryRevisionStore());
     private readonly ManualTime _time = new();
 
     [Fact]

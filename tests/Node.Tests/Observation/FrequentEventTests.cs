@@ -3,6 +3,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Testing;
 
@@ -17,7 +18,7 @@ public sealed class FrequentEventTests
     {
         using var logs = new CapturedLogs();
         using var loggers = new LoggerFactory([logs]);
-        var events = new NodeEvents(1, new ConsensusState(), new SteppedTime(), loggers.CreateLogger<NodeEvents>());
+        var events = new NodeEvents(1, TestParts.State(), new SteppedTime(), loggers.CreateLogger<NodeEvents>());
         for (int i = 0; i < 3; i++)
         {
             events.Add(ClusterEventKind.SlowSync, "short");
@@ -38,7 +39,7 @@ public sealed class FrequentEventTests
         var time = new SteppedTime();
         using var logs = new CapturedLogs();
         using var loggers = new LoggerFactory([logs]);
-        var events = new NodeEvents(1, new ConsensusState(), time, loggers.CreateLogger<NodeEvents>());
+        var events = new NodeEvents(1, TestParts.State(), time, loggers.CreateLogger<NodeEvents>());
         for (int period = 1; period <= 2; period++)
         {
             logs.Clear();

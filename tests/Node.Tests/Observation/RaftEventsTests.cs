@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 
@@ -15,7 +16,7 @@ public sealed class RaftEventsTests
 
     public RaftEventsTests()
     {
-        _events = new NodeEvents(2, new ConsensusState(), _time, NullLogger<NodeEvents>.Instance);
+        _events = new NodeEvents(2, TestParts.State(), _time, NullLogger<NodeEvents>.Instance);
         _trace = new RaftEvents(_events, new RaftEventText(2, id => $"n{id}"), tickMs: 100, _time);
     }
 

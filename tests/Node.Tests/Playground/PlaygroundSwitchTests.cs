@@ -11,6 +11,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Testing.Disk;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Playground;
 
@@ -20,7 +21,7 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
     private readonly FakeLinks _links = new();
     private readonly LinkDelays _delays = new();
     private readonly SlowDisk _disk = new(new SimulatedDisk());
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new EmptyRevisions());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new EmptyRevisions());
     private WebApplication _app = null!;
     private HttpClient _client = null!;
 

@@ -5,6 +5,7 @@ using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Leases;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -50,12 +51,17 @@ internal sealed class AuthNode : IAsyncDisposable
         services.AddNode(parsed.Options!);
         replace?.Invoke(services);
         var node = new AuthNode(directory, services.BuildServiceProvider());
-        node.Runtime.Start();
+        node.Runtime.Start(TestParts.NoHooks);
         await node.Runtime.Consensus.Reads.WaitAsync(CancellationToken.None).AsTask().Soon();
         return node;
     }
 
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+
+    /// <summary>Makes the member believe in a leader to which it has no connection. It still commits its own writes.</summary>
+    public void LoseLeader() => Runtime.Consensus.State.LeaderId = Runtime.Identity.MemberId + 1;
+
+    public void RegainLeader() => Runtime.Consensus.State.LeaderId = Runtime.Identity.MemberId;
 
     /// <summary>Runs a round of the revoker as if a year had passed.</summary>
     public async Task ExpireLeasesAsync()

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
@@ -13,7 +14,7 @@ public sealed class LaggingMemberTests
     {
         await using AuthNode node = await TokenNode.StartAsync();
         TaskCompletionSource applied = new();
-        Authorizer authorizer = new(node.Get<AuthStore>(), new LateTokens(applied.Task));
+        Authorizer authorizer = ActivatorUtilities.CreateInstance<Authorizer>(node.Get<IServiceProvider>(), new LateTokens(applied.Task));
         var bob = new CallContext { Token = "bob" };
         Task[] checks =
         [

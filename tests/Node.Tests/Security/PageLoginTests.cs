@@ -16,7 +16,7 @@ public sealed class PageLoginTests
     {
         await using AuthNode node = await AuthNode.StartAsync();
         await node.EnableAsync();
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        node.LoseLeader();
         string token = await SignInAsync(node, "root", "rpw");
         ICallerService callers = node.Get<ICallerService>();
         Assert.True(callers.MayOnlyRead(token));
@@ -26,7 +26,7 @@ public sealed class PageLoginTests
         // Such a session is valid only for pages.
         Assert.Equal(EtcdErrors.InvalidAuthToken, await RpcMatrixTests.ErrorOfAsync(() => callers.NameAsync(new CallContext { Token = token }).AsTask()));
 
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => false;
+        node.RegainLeader();
         Assert.False(callers.MayOnlyRead(token));
         await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("k") }, Page(token));
     }
@@ -35,7 +35,7 @@ public sealed class PageLoginTests
     public async Task Signing_out_ends_a_session_that_began_without_a_quorum()
     {
         await using AuthNode node = await TokenNode.StartAsync();
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        node.LoseLeader();
         string leaving = await SignInAsync(node, "root", "rpw");
         string other = await SignInAsync(node, "root", "rpw");
 
@@ -52,9 +52,9 @@ public sealed class PageLoginTests
     {
         await using AuthNode node = await AuthNode.StartAsync();
         await node.EnableAsync();
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        node.LoseLeader();
         string token = await SignInAsync(node, "root", "rpw");
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => false;
+        node.RegainLeader();
         CallContext root = await node.LoginAsync("root", "rpw");
         await node.Auth.UserChangePasswordAsync(new AuthUserChangePasswordRequest { Name = "root", Password = password }, root);
         Assert.Equal(EtcdErrors.InvalidAuthToken, await RpcMatrixTests.ErrorOfAsync(() => node.Get<ICallerService>().NameAsync(Page(token)).AsTask()));
@@ -70,7 +70,7 @@ public sealed class PageLoginTests
             [],
             services => services.AddSingleton(new FailedLogins(new ManualTime())));
         await node.EnableAsync();
-        node.Runtime.Consensus.Reads.IsLeaderLost = static () => true;
+        node.LoseLeader();
         for (int i = 0; i < FailedLogins.MaxFailuresOfUser; i++)
         {
             Assert.Equal(EtcdErrors.AuthFailed, await RpcMatrixTests.ErrorOfAsync(() => SignInAsync(node, "root", "wrong")));

@@ -1,6 +1,7 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.StateMachine.Auth;
@@ -16,8 +17,9 @@ public sealed class TokenTests
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(300);
 
     private readonly ManualTime _time = new();
-    private readonly ConsensusState _state = new() { AppliedIndex = Index };
-    private readonly ConsensusState _stateThere = new() { AppliedIndex = Index };
+    private readonly ConsensusState _state = TestParts.State(appliedIndex: Index);
+    private readonly ConsensusState _stateThere = TestParts.State(appliedIndex: Index);
+    private readonly TaskCompletionSource _caughtUp = new();
     private readonly Witness _witness;
     private readonly SimpleTokens _here;
     private readonly SimpleTokens _there;
@@ -26,9 +28,9 @@ public sealed class TokenTests
     public TokenTests()
     {
         var clock = new MonotonicClock(_time);
-        _there = new SimpleTokens(_stateThere, clock, TimeToLive, lastReplayedIndex: 0);
+        _there = TestParts.Tokens(_stateThere, clock, TimeToLive, lastReplayedIndex: 0);
         _witness = new Witness(_there);
-        _here = new SimpleTokens(_state, clock, TimeToLive, lastReplayedIndex: Index) { PeerLookup = _witness };
+        _here = TestParts.Tokens(_state, clock, TimeToLive, lastReplayedIndex: Index, _witness, () => _caughtUp.Task);
         TokenDraft draft = _there.Begin();
         _token = _there.Finish(draft, $"{Index}", User, 1);
         ((ITokenRegistry)_here).Assign(User, draft.Fingerprint, Index);
@@ -162,14 +164,12 @@ public sealed class TokenTests
     public async Task A_token_from_a_later_index_waits_only_for_the_read_index(ulong readIndex, string? expected)
     {
         // The clock stands still, so only the read index can end the wait.
-        TaskCompletionSource caughtUp = new();
-        _here.CatchUp = () => caughtUp.Task;
         _state.AppliedIndex = Index - 2;
         Task<string?> read = ReadAsync();
         Assert.False(read.IsCompleted);
 
         _state.AppliedIndex = readIndex;
-        caughtUp.SetResult();
+        _caughtUp.SetResult();
 
         Assert.Equal(expected, await read.Soon());
     }

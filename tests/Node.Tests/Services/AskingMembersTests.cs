@@ -121,7 +121,7 @@ public sealed class AskingMembersTests
 
     private static EtcdStateMachine MachineWithMember2()
     {
-        var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+        var machine = new EtcdStateMachine(TestState.Options, new MemoryRevisionStore());
         machine.Restore(default, 0, 0);
         var other = new MemberRecord(2, "n2", ["http://localhost:2380"], ["http://localhost:2379"], IsLearner: false);
         machine.ApplyMembership(1, 1, new MembershipChange(MembershipChangeKind.Add, other));

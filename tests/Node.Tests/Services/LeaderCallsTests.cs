@@ -30,7 +30,7 @@ public sealed class LeaderCallsTests
                 return default;
             },
         };
-        var state = new ConsensusState { LeaderId = 2 };
+        ConsensusState state = TestParts.State(leaderId: 2);
         var calls = new LeaderCalls(links, state, new MonotonicClock(TimeProvider.System), Member1);
         Task<LeaseKeepAliveResponse> call = RenewAsync(calls);
         await asked.WaitAsync().Soon();
@@ -63,7 +63,7 @@ public sealed class LeaderCallsTests
     }
 
     private static LeaderCalls CallsTo(FakeLinks links) =>
-        new(links, new ConsensusState { LeaderId = 2 }, new MonotonicClock(TimeProvider.System), Member1);
+        new(links, TestParts.State(leaderId: 2), new MonotonicClock(TimeProvider.System), Member1);
 
     private static async Task<LeaseKeepAliveResponse> RenewAsync(LeaderCalls calls) => await calls.CallUnlessLeaderChangesAsync(
         PeerMethod.LeaseKeepAlive, Renewal, LeaseKeepAliveResponse.Parser.ParseFrom, CancellationToken.None);

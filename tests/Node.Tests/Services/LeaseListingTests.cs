@@ -8,6 +8,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Lease;
 using WebEtcd.Storage;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Services;
 
@@ -41,7 +42,7 @@ public sealed class LeaseListingTests
     [InlineData("has an earlier release", LeaseSort.Id, "1 2")]
     public async Task A_follower_gets_the_order_from_the_leader_or_says_that_it_has_none(string leader, LeaseSort sort, string ids)
     {
-        (Lessor ofLeader, Lessor ofFollower) = (new Lessor(1), new Lessor(1));
+        (Lessor ofLeader, Lessor ofFollower) = (TestState.CreateLessor(1), TestState.CreateLessor(1));
         if (leader == "leads")
         {
             ofLeader.Promote(extendMs: 0, nowMs: 0);
@@ -59,7 +60,7 @@ public sealed class LeaseListingTests
                 ? throw new EtcdException(StatusCode.Unimplemented, "unknown method")
                 : LeaseListing.Answer(ofLeader, request),
         };
-        var calls = new LeaderCalls(links, new ConsensusState { LeaderId = 2 }, new MonotonicClock(TimeProvider.System), new NodeIdentity(5, 1));
+        var calls = new LeaderCalls(links, TestParts.State(leaderId: 2), new MonotonicClock(TimeProvider.System), new NodeIdentity(5, 1));
         var query = new LeaseQuery(null, 9) { Sort = LeaseSort.Soonest };
         LeasePage page = await LeaseListing.ListAsync(ofFollower, calls, query, new Foundation.SteppedTime(), TestContext.Current.CancellationToken);
         Assert.Equal((sort, ids), (page.Sort, string.Join(' ', page.Ids)));

@@ -6,6 +6,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Services;
 
@@ -14,7 +15,7 @@ public sealed class ReconfigurationCheckTests : IAsyncDisposable
 {
     private readonly ManualTime _time = new();
     private readonly FakeLinks _links = new();
-    private readonly EtcdStateMachine _machine = new(new StateMachineOptions(), new EmptyRevisions());
+    private readonly EtcdStateMachine _machine = new(TestState.Options, new EmptyRevisions());
     private ulong _applied;
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();

@@ -62,7 +62,7 @@ public sealed class ForcedClusterTests
 
         using (NodeStorage forced = Open(disk))
         {
-            var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+            var machine = new EtcdStateMachine(TestState.Options, new MemoryRevisionStore());
             machine.Restore(default, 0, 0);
             Recovery.RecoverLog(start, Member(1), forced, machine);
         }
@@ -87,7 +87,7 @@ public sealed class ForcedClusterTests
 
         using (NodeStorage forced = Open(disk))
         {
-            var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+            var machine = new EtcdStateMachine(TestState.Options, new MemoryRevisionStore());
             machine.Restore(default, 0, 0);
             IOException refusal = Assert.Throws<IOException>(() => Recovery.RecoverLog(start, Member(1), forced, machine));
             Assert.Contains("member 1 was removed", refusal.Message, StringComparison.Ordinal);

@@ -110,7 +110,7 @@ public sealed class TornBatchTests
 
     private static RecoveredLog Recover(NodeStorage storage, MemberRecord? forcedSelf = null)
     {
-        var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+        var machine = new EtcdStateMachine(TestState.Options, new MemoryRevisionStore());
         machine.Restore(default, 0, 0);
         return Recovery.RecoverLog(Start, forcedSelf, storage, machine);
     }

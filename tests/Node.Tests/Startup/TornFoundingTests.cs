@@ -58,7 +58,7 @@ public sealed class TornFoundingTests
 
     private static EntryStore RecoverLog(ClusterStart start, NodeStorage storage)
     {
-        var machine = new EtcdStateMachine(new StateMachineOptions(), new MemoryRevisionStore());
+        var machine = new EtcdStateMachine(TestState.Options, new MemoryRevisionStore());
         machine.Restore(default, 0, 0);
         return Recovery.RecoverLog(start, forcedSelf: null, storage, machine).Entries;
     }

@@ -9,6 +9,7 @@ using WebEtcd.StateMachine.Apply;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Testing.Disk;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
@@ -37,7 +38,7 @@ internal sealed class DrillStore(SimulatedDisk disk) : IDisposable
             Storage.Bootstrap(new NodeIdentity(1, 1));
         }
 
-        _machine = new EtcdStateMachine(new StateMachineOptions { QuotaBytes = -1, MemberId = 1 }, Storage.Revisions);
+        _machine = new EtcdStateMachine(TestState.Options with { QuotaBytes = -1, MemberId = 1 }, Storage.Revisions);
         Machine.Restore(Storage.Recovered.Checkpoint?.Tables ?? default, Storage.Recovered.Checkpoint?.AppliedIndex ?? 0, nowMs: 0);
     }
 

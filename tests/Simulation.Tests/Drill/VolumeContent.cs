@@ -37,11 +37,11 @@ internal sealed record VolumeContent(HashSet<string> Committed, HashSet<string> 
         }
 
         SimulatedDisk disk = CopyOf(volume.Pod.Volume == volume ? volume.Pod.Host.Disk : volume.Disk);
-        var directory = OpenedDataDirectory.Open(world.Options, disk, volume.Pod.Host.Time, NodeSizes.Of(world.Settings));
+        var directory = OpenedDataDirectory.Open(world.Options, disk, volume.Pod.Host.Time, derived => NodeSizes.Shrink(derived, world.Settings));
         using NodeStorage storage = directory.Storage;
         RecoveredState recovered = storage.Recovered;
         HashSet<string> stored = recovered.Identity is { } identity
-            ? KeyWriter.KeysOf(Recovery.RecoverStateMachine(world.Options, identity, storage, directory.Clock, directory.Memory))
+            ? KeyWriter.KeysOf(Recovery.RecoverStateMachine(world.Options, identity, storage, directory.Clock, directory.Memory, static times => times))
             : [];
         Entry[] later = [.. recovered.Entries.Where(entry => entry.Index > (recovered.Checkpoint?.AppliedIndex ?? 0))];
         return new VolumeContent(

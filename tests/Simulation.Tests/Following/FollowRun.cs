@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
@@ -217,7 +216,7 @@ internal sealed class FollowRun : IDisposable
             readiness,
             leases,
             progress,
-            new Authorizer(life.State.Auth, life.Runtime.Tokens),
+            life.Services.Callers,
             new LeaderCalls(life.Runtime.Peers.Transport, life.Runtime.Consensus.State, life.Runtime.Clock, life.Runtime.Identity),
             options);
         _services[life] = service;

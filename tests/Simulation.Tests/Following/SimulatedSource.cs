@@ -28,10 +28,10 @@ internal sealed class SimulatedSource
     /// <summary>Changes when the source is restored from a backup of itself. That ends all watches.</summary>
     public ulong ClusterId { get; set; } = 77;
 
-    public EtcdStateMachine Machine { get; } = new(new StateMachineOptions(), new MemoryRevisionStore());
+    public EtcdStateMachine Machine { get; } = new(TestState.Options, new MemoryRevisionStore());
 
     /// <summary>Has the same changes, but is never compacted.</summary>
-    public EtcdStateMachine History { get; } = new(new StateMachineOptions(), new MemoryRevisionStore());
+    public EtcdStateMachine History { get; } = new(TestState.Options, new MemoryRevisionStore());
 
     /// <summary>The last entry of the source's log.</summary>
     public ulong Index => _index;

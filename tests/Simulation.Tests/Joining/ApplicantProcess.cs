@@ -56,6 +56,7 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
             Random = new Random(_world.Scheduler.Random.Next()),
             CreateUrlMatcher = static () => new PeerUrlMatcher(0, static _ => [], static () => { }),
             ReadLoneMember = _world.Plant.ReadLoneMember,
+            CreateUrlProbe = static _ => throw new NotSupportedException("A simulated pod names its peer URL."),
         };
         MemberStart start = _pod.Start = new MemberStart(_world.OptionsOf(_pod, Settings), Settings, environment, NullLogger.Instance);
         Enter(() => Threads.Run(() => RunAsync(start)));
@@ -121,7 +122,7 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
         try
         {
             var disk = new TimedDisk(Member.Disk, SpendSync);
-            return _directory = OpenedDataDirectory.Open(_world.Options, disk, Member.Time, NodeSizes.Of(_world.Settings));
+            return _directory = OpenedDataDirectory.Open(_world.Options, disk, Member.Time, derived => NodeSizes.Shrink(derived, _world.Settings));
         }
         catch (StorageException error) when (StorageException.FindDamage(error) is null && _world.Plant.FindDamage(error) is { } mistaken)
         {

@@ -27,8 +27,7 @@ internal class LeaseTampering : Tampering
     public virtual ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(MemberLife life, LeaseKeepAliveRequest request, CallContext context) =>
         life.Services.Leases.KeepAliveAsync(request, context);
 
-    public override LeaseTimes LeaseTimesOf(long electionTimeoutMs) =>
-        base.LeaseTimesOf(electionTimeoutMs) with { CheckpointIntervalMs = CheckpointIntervalMs };
+    public override LeaseTimes Adjust(LeaseTimes times) => times with { CheckpointIntervalMs = CheckpointIntervalMs };
 
     public override Message? OnSend(SimulatedWorld world, Message message) => DropsAppends && message.Type == MessageType.Append ? null : message;
 }
@@ -62,19 +61,19 @@ internal sealed class RenewalsWithoutQuorum : LeaseTampering
 /// <summary>Leases get no time after a stall.</summary>
 internal sealed class NoGrace : LeaseTampering
 {
-    public override LeaseTimes LeaseTimesOf(long electionTimeoutMs) => base.LeaseTimesOf(electionTimeoutMs) with { StallMs = long.MaxValue };
+    public override LeaseTimes Adjust(LeaseTimes times) => base.Adjust(times) with { StallMs = long.MaxValue };
 }
 
 /// <summary>Every round of the revoker counts as a stall.</summary>
 internal sealed class GraceWithoutStall : LeaseTampering
 {
-    public override LeaseTimes LeaseTimesOf(long electionTimeoutMs) => base.LeaseTimesOf(electionTimeoutMs) with { StallMs = 0 };
+    public override LeaseTimes Adjust(LeaseTimes times) => base.Adjust(times) with { StallMs = 0 };
 }
 
 /// <summary>The renewal of an expired lease waits for its revocation without a limit.</summary>
 internal sealed class EndlessWaitForRevocation : LeaseTampering
 {
-    public override LeaseTimes LeaseTimesOf(long electionTimeoutMs) => base.LeaseTimesOf(electionTimeoutMs) with { RevocationWaitMs = long.MaxValue };
+    public override LeaseTimes Adjust(LeaseTimes times) => base.Adjust(times) with { RevocationWaitMs = long.MaxValue };
 }
 
 /// <summary>A leader counts leases down from its election, before it has applied the log.</summary>
@@ -92,7 +91,7 @@ internal class EarlyPromotion : LeaseTampering
 /// <summary>That leader also counts a renewal only once it can acknowledge it, and gives no grace. Either would hide its long wait.</summary>
 internal sealed class HeldBackRenewals : EarlyPromotion
 {
-    public override LeaseTimes LeaseTimesOf(long electionTimeoutMs) => base.LeaseTimesOf(electionTimeoutMs) with { StallMs = long.MaxValue };
+    public override LeaseTimes Adjust(LeaseTimes times) => base.Adjust(times) with { StallMs = long.MaxValue };
 
     public override async ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(MemberLife life, LeaseKeepAliveRequest request, CallContext context)
     {

@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
@@ -119,7 +118,7 @@ public sealed class LeaderRemovalTests
             new ReconfigurationCheck(life.State, life.Port, node.Identity, life.Member.Time, options),
             new LeaderCalls(life.Port, consensus.State, node.Clock, node.Identity),
             MoveWorld.TransferOf(life), consensus.State, life.Services.Learners, life.Services.Gate,
-            new Authorizer(life.State.Auth, node.Tokens), node.Clock, node.Meters, options, NullLogger<ClusterService>.Instance);
+            life.Services.Callers, node.Clock, node.Meters, options, NullLogger<ClusterService>.Instance);
         Task<MemberRemoveResponse>? call = null;
         life.Enter(() => life.Threads.Run(() => call = service.MemberRemoveAsync(new MemberRemoveRequest { ID = removed }, CallContext.None).AsTask()));
         world.RunUntil(() => call is { IsCompleted: true });

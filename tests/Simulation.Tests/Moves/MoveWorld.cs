@@ -119,9 +119,9 @@ internal sealed class MoveWorld : SimulatedWorld
         Disk = new LogTimedDisk(member.Disk, () => SpendSync(member)),
         Transport = (identity, handler) => new ModelPort(this, member, new PeerIdentity(identity.ClusterId, identity.MemberId), handler),
         PayloadScale = PayloadScale,
-        Storage = new Storage.StorageOptions
+        AdjustStorage = derived => derived with
         {
-            DataDirectory = NodeSizes.DataDirectory,
+            GuardsAgainstEtcd = false,
             WalSegmentBytes = 64 << 10,
             CheckpointLogBytes = (32 << 20) / PayloadScale,
             CatchUpBytes = (128 << 20) / PayloadScale,
@@ -140,8 +140,7 @@ internal sealed class MoveWorld : SimulatedWorld
         // No rule reads the WAL view, and encoding it would take much of a run.
         life.Observation.Complete = view =>
             view with { Links = [.. life.Port.Links.Select(NodeSampler.Of)], Storage = view.Storage with { Wal = null, SyncCounts = [] } };
-        life.Runtime.Peers.Inbox.Removed += life.Runtime.MarkRemoved;
-        life.Runtime.Consensus.ConfChanges.Removed += life.Runtime.MarkRemoved;
+        life.Removed += life.Runtime.MarkRemoved;
         ((ModelPort)life.Port).Begin(this, life);
 
         // Real processes do not start in step.

@@ -28,7 +28,8 @@ internal class Tampering
 
     public ReadRules ReadRules { get; init; } = new();
 
-    public virtual LeaseTimes LeaseTimesOf(long electionTimeoutMs) => LeaseTimes.Of(electionTimeoutMs);
+    /// <summary>Overrides some of the times that the node has derived.</summary>
+    public virtual LeaseTimes Adjust(LeaseTimes times) => times;
 
     /// <summary>Called before the raft loop gets these proposals.</summary>
     public virtual void BeforeStep(MemberLife life, List<Proposal> proposals)

@@ -71,7 +71,7 @@ public sealed class LoneMemberTests
         }
 
         LoneVerdict verdict;
-        using (NodeStorage storage = OpenedDataDirectory.Open(s_options, disk, TimeProvider.System, SimulatedNode.Small()).Storage)
+        using (NodeStorage storage = OpenedDataDirectory.Open(s_options, disk, TimeProvider.System, SimulatedNode.Shrink).Storage)
         {
             verdict = LoneRules.Decide(JoinSettings.Of(s_options), configuredSize: 3, read(storage)!);
         }

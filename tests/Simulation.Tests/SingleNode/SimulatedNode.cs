@@ -23,13 +23,11 @@ internal sealed class SimulatedNode : IAsyncDisposable
     private static readonly string DataDirectory = Path.GetFullPath("/data/node");
     private readonly Lifetime _lifetime;
 
-    private SimulatedNode(NodeRuntime runtime, FailStop failStop, Lifetime lifetime)
+    private SimulatedNode(NodeRuntime runtime, MemberServices services, Lifetime lifetime)
     {
         _lifetime = lifetime;
         Runtime = runtime;
-        FailStop = failStop;
-        var services = new MemberServices(runtime, failStop);
-        runtime.Consensus.Apply.OverQuota = services.Quota.RaiseAlarm;
+        FailStop = runtime.FailStop;
         Keys = services.Keys;
         Leases = services.Leases;
         DiskMonitor = new FullDiskMonitor(
@@ -60,12 +58,13 @@ internal sealed class SimulatedNode : IAsyncDisposable
         NodeRuntime runtime = await Task.Run(
             () => NodeRuntime.Open(
                 options,
-                new NodeEnvironment(disk, TimeProvider.System, static (_, _) => new NoPeers()) { Storage = Small() },
+                new NodeEnvironment(disk, TimeProvider.System, static (_, _) => new NoPeers()) { AdjustStorage = Shrink },
                 _ => ClusterStart.Found(options),
                 failStop,
                 NullLoggerFactory.Instance)).WaitAsync(Patience);
-        var node = new SimulatedNode(runtime, failStop, lifetime);
-        runtime.Start();
+        var services = new MemberServices(runtime, options);
+        var node = new SimulatedNode(runtime, services, lifetime);
+        runtime.Start(new ServiceHooks(services.PeerCalls, services.Quota.RaiseAlarm, Removed: static () => { }));
         return node;
     }
 
@@ -116,9 +115,9 @@ internal sealed class SimulatedNode : IAsyncDisposable
     }
 
     /// <summary>Small files and caches, so that a short life uses many segments, pages and checkpoints.</summary>
-    public static Storage.StorageOptions Small() => new()
+    public static Storage.StorageOptions Shrink(Storage.StorageOptions derived) => derived with
     {
-        DataDirectory = DataDirectory,
+        GuardsAgainstEtcd = false,
         WalSegmentBytes = 16 << 10,
         CheckpointLogBytes = 24 << 10,
         CatchUpEntries = 5,

@@ -31,34 +31,18 @@ internal sealed class MemberLife : IProcess
     private bool _isLeaving;
     private bool _isStepping;
 
-    private MemberLife(SimulatedWorld world, SimulatedMember member, FailStop failStop, NodeRuntime runtime)
+    private MemberLife(SimulatedWorld world, SimulatedMember member, NodeOptions options, NodeRuntime runtime)
     {
         _world = world;
         _scheduler = world.Scheduler;
-        _failStop = failStop;
+        _failStop = runtime.FailStop;
         Member = member;
         Number = member.Lives;
         Runtime = runtime;
         Flusher = new LogFlusher(world, this);
         DiskChecker = new DiskChecker(this, world.Scheduler);
         Port = (PeerPort)runtime.Peers.Transport;
-        runtime.Consensus.ConfChanges.Removed = () => IsRemoved = true;
-        runtime.Peers.Inbox.Removed = () => IsRemoved = true;
-        Action? installed = runtime.Peers.Snapshots.Installed;
-        runtime.Peers.Snapshots.Installed = () =>
-        {
-            installed?.Invoke();
-            SnapshotsInstalled++;
-            world.OnSnapshotInstalled(this);
-        };
-        Action<ulong>? applied = runtime.Consensus.Apply.AfterBatch;
-        runtime.Consensus.Apply.AfterBatch = index =>
-        {
-            // Must come before the log can be compacted.
-            world.OverseerOf(this).OnApplied(this);
-            applied?.Invoke(index);
-        };
-        Services = new MemberServices(runtime, failStop);
+        Services = new MemberServices(runtime, options);
         Observation = new MemberObservation(runtime, member.Time, world.HandoverRules, world.ResignationRules);
         Threads = new MemberThreads(() =>
         {
@@ -69,6 +53,9 @@ internal sealed class MemberLife : IProcess
         });
         member.Time.Process = this;
     }
+
+    /// <summary>The member has learned that it was removed.</summary>
+    public event Action? Removed;
 
     public SimulatedMember Member { get; }
 
@@ -136,31 +123,34 @@ internal sealed class MemberLife : IProcess
         SimulatedWorld world, SimulatedMember member, NodeOptions options, OpenedDataDirectory? directory, Func<RecoveredState, ClusterStart> start)
     {
         var failStop = new FailStop(new SilentLifetime(), NullLogger<FailStop>.Instance);
+        MemberLife life = null!;
         var seams = new NodeEnvironment(
             world.Tampering.DiskOf(member.Disk, () => world.SpendSync(member)),
             member.Time,
             (identity, handler) => new PeerPort(world, member, new PeerIdentity(identity.ClusterId, identity.MemberId), handler))
         {
-            Storage = NodeSizes.Of(world.Settings),
+            AdjustStorage = derived => NodeSizes.Shrink(derived, world.Settings),
             Random = new Random(world.Scheduler.Random.Next()),
             IsSingleThreaded = true,
             MaxCommittedBytesPerReady = world.MaxCommittedBytesPerReady,
             DivergenceRules = world.DivergenceRules,
             LogRules = world.Tampering.LogRules,
             ReadRules = world.Tampering.ReadRules,
-            LeaseTimes = world.Tampering.LeaseTimesOf(options.Raft.ElectionTimeoutMs),
+            AdjustLeaseTimes = world.Tampering.Adjust,
+            BatchApplied = () => world.OverseerOf(life).OnApplied(life),
+            SnapshotInstalled = () => life.OnSnapshotInstalled(),
         };
         seams = world.Adjust(seams, member);
         NodeRuntime runtime = directory is null
             ? NodeRuntime.Open(options, seams, start, failStop, NullLoggerFactory.Instance)
             : NodeRuntime.Open(options, seams, directory, start, failStop, NullLoggerFactory.Instance);
-        return new MemberLife(world, member, failStop, runtime);
+        return life = new MemberLife(world, member, options, runtime);
     }
 
     /// <summary>Runs the first step, which applies the committed entries of the log.</summary>
     public void Start()
     {
-        Enter(Runtime.StartSingleThreaded);
+        Enter(() => Runtime.StartSingleThreaded(new ServiceHooks(Services.PeerCalls, Services.Quota.RaiseAlarm, OnRemoved)));
         AfterStep();
         _world.StartBackgroundWork(this);
         _world.Started(this);
@@ -265,6 +255,18 @@ internal sealed class MemberLife : IProcess
 
     public override string ToString() =>
         $"life {Number}, {Raft.SoftState.Role} of {Raft.HardState.Term}, leader {Raft.SoftState.Leader}, log to {Runtime.Consensus.Log.LastIndex}, committed {Raft.HardState.Commit}, applied {State.AppliedIndex}, revision {State.Kv.CurrentRevision}";
+
+    private void OnSnapshotInstalled()
+    {
+        SnapshotsInstalled++;
+        _world.OnSnapshotInstalled(this);
+    }
+
+    private void OnRemoved()
+    {
+        IsRemoved = true;
+        Removed?.Invoke();
+    }
 
     private void StepAt(long atUs)
     {

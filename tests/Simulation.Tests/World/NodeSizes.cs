@@ -25,9 +25,14 @@ internal static class NodeSizes
 
     public static NodeOptions Parse(string[] flags) => NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Options!;
 
-    public static Storage.StorageOptions Of(WorldSettings settings, bool runsInline = true) => new()
+    /// <summary>For a storage without a node.</summary>
+    public static Storage.StorageOptions Of(WorldSettings settings, bool runsInline = true) =>
+        Shrink(new Storage.StorageOptions { DataDirectory = DataDirectory }, settings) with { InlineBackgroundWork = runsInline };
+
+    /// <summary>Keeps the memory ceilings that the node has derived, except for the cache of values.</summary>
+    public static Storage.StorageOptions Shrink(Storage.StorageOptions derived, WorldSettings settings) => derived with
     {
-        DataDirectory = DataDirectory,
+        GuardsAgainstEtcd = false,
         WalSegmentBytes = 16 << 10,
         CheckpointLogBytes = settings.CheckpointLogBytes,
         CatchUpEntries = settings.CatchUpEntries,
@@ -37,7 +42,7 @@ internal static class NodeSizes
         LogBytesPerOutlineByte = 1,
         RevisionIndexBytes = 1 << 12,
         ReserveBytes = 1 << 16,
-        InlineBackgroundWork = runsInline,
+        InlineBackgroundWork = true,
     };
 
     private static string Text(int value) => value.ToString(CultureInfo.InvariantCulture);

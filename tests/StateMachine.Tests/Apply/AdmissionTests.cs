@@ -4,6 +4,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.StateMachine.Apply;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Apply;
@@ -141,7 +142,7 @@ public sealed class AdmissionTests
         {
             foreach (int spare in (int[])[0, 1])
             {
-                var machine = new TestMachine(new StateMachineOptions { QuotaBytes = 64 + bytes + spare });
+                var machine = new TestMachine(TestState.Options with { QuotaBytes = 64 + bytes + spare });
                 machine.Grant(1);
                 EtcdError? expected = spare == 0 ? EtcdErrors.NoSpace : null;
                 Assert.Equal(expected, machine.Machine.CheckQuota(request));
@@ -186,7 +187,7 @@ public sealed class AdmissionTests
             obstacles.HasFlag(Obstacles.Corrupt) ? Raise(AlarmType.Corrupt) : null,
             obstacles.HasFlag(Obstacles.NoSpace) ? Raise(AlarmType.Nospace) : null,
         ];
-        var machine = new TestMachine(new StateMachineOptions { QuotaBytes = obstacles.HasFlag(Obstacles.OverQuota) ? 1 : 0 });
+        var machine = new TestMachine(TestState.Options with { QuotaBytes = obstacles.HasFlag(Obstacles.OverQuota) ? 1 : 0 });
         foreach (InternalRaftRequest step in steps.OfType<InternalRaftRequest>())
         {
             Assert.True(machine.Apply(step) is { Error: null } or { RaisesNoSpaceAlarm: true });

@@ -1,13 +1,14 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Apply;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Apply;
 
 public sealed class AlarmAndQuotaTests
 {
-    private readonly TestMachine _machine = new(new StateMachineOptions { QuotaBytes = 2000 });
+    private readonly TestMachine _machine = new(TestState.Options with { QuotaBytes = 2000 });
 
     private static InternalRaftRequest AlarmOf(AlarmRequest.Types.AlarmAction action, AlarmType type, ulong member = 7) =>
         new() { Alarm = new AlarmRequest { Action = action, Alarm = type, MemberID = member } };
@@ -146,7 +147,7 @@ public sealed class AlarmAndQuotaTests
     public void The_quota_is_two_gibibytes_by_default_and_off_when_negative()
     {
         Assert.Equal(2L << 30, new TestMachine().Machine.QuotaBytes);
-        var unbounded = new TestMachine(new StateMachineOptions { QuotaBytes = -1 });
+        var unbounded = new TestMachine(TestState.Options with { QuotaBytes = -1 });
         Assert.Equal(0, unbounded.Machine.QuotaBytes);
         Assert.Null(unbounded.Machine.CheckQuota(Of(PutOf("a"))));
     }

@@ -1,12 +1,13 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Apply;
 
 public sealed class LeaseApplyTests
 {
-    private readonly TestMachine _machine = new(new StateMachineOptions { MinLeaseTtlSeconds = 2 });
+    private readonly TestMachine _machine = new(TestState.Options with { MinLeaseTtlSeconds = 2 });
 
     private static InternalRaftRequest Grant(long id, long ttl) => new() { LeaseGrant = new LeaseGrantRequest { ID = id, TTL = ttl } };
 

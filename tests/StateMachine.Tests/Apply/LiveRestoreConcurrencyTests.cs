@@ -4,6 +4,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Lease;
 using WebEtcd.Testing;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Apply;
@@ -19,7 +20,7 @@ public sealed class LiveRestoreConcurrencyTests
     private const int LeastReads = 10;
     private const long Lease = 4;
 
-    private readonly StateMachineOptions _options = new() { QuotaBytes = -1, MemberId = 7 };
+    private readonly StateMachineOptions _options = TestState.Options with { QuotaBytes = -1, MemberId = 7 };
     private readonly TestMachine _leader;
     private readonly TestMachine _follower;
     private readonly WatchFollower _watch;

@@ -1,4 +1,5 @@
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Lease;
 
@@ -7,7 +8,7 @@ public sealed class LeaseCheckpointTests
 {
     private const long Interval = 5 * 60 * 1000;
 
-    private readonly Lessor _lessor = new(minTtlSeconds: 1);
+    private readonly Lessor _lessor = TestState.CreateLessor(minTtlSeconds: 1);
 
     public LeaseCheckpointTests()
     {

@@ -1,10 +1,11 @@
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Lease;
 
 public sealed class LeaseExpiryTests
 {
-    private readonly Lessor _lessor = new(minTtlSeconds: 2);
+    private readonly Lessor _lessor = TestState.CreateLessor(minTtlSeconds: 2);
     private readonly List<long> _ids = [];
 
     [Fact]

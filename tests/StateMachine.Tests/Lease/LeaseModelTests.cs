@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Lease;
 
@@ -20,7 +21,7 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
     public void A_hundred_thousand_leases_are_cheap()
     {
         const int Count = 100_000;
-        var lessor = new Lessor(2);
+        Lessor lessor = TestState.CreateLessor(2);
         lessor.Promote(0, 0);
         Measure($"{Count} grants", () =>
         {

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Lease;
 
@@ -46,7 +47,7 @@ public sealed class LeasePageTests
     [InlineData(LeaseSort.Latest, 10)]
     public void Pages_follow_the_time_left(LeaseSort sort, int limit)
     {
-        var lessor = new Lessor(minTtlSeconds: 1);
+        Lessor lessor = TestState.CreateLessor(minTtlSeconds: 1);
         lessor.Promote(extendMs: 0, nowMs: 0);
         var random = new Random(1);
         long[] ids = [.. Enumerable.Range(1, 40).Select(id => (long)id)];
@@ -79,7 +80,7 @@ public sealed class LeasePageTests
 
     private static Lessor LessorOf(long[] ids)
     {
-        var lessor = new Lessor(minTtlSeconds: 1);
+        Lessor lessor = TestState.CreateLessor(minTtlSeconds: 1);
         new Random(1).Shuffle(ids);
         Array.ForEach(ids, id => Assert.Null(lessor.Grant(id, 60, nowMs: 0, out _)));
         return lessor;

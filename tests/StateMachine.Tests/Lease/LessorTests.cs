@@ -1,12 +1,13 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Lease;
 
 public sealed class LessorTests
 {
-    private readonly Lessor _lessor = new(minTtlSeconds: 2);
+    private readonly Lessor _lessor = TestState.CreateLessor(minTtlSeconds: 2);
 
     [Theory]
     [InlineData(60, 60)]
@@ -162,7 +163,7 @@ public sealed class LessorTests
         IReadOnlyList<LeaseRecord> records = _lessor.Records();
         Assert.Equal([new LeaseRecord(-1, 10, 0), new LeaseRecord(3, 1000, 700), new LeaseRecord(5, 50, 0)], records);
 
-        var other = new Lessor(2);
+        Lessor other = TestState.CreateLessor(2);
         other.Grant(99, 10, 0, out _);
         other.Attach(99, Key("x"));
         other.Restore(records, [], 0);
@@ -183,8 +184,8 @@ public sealed class LessorTests
     [Fact]
     public void A_minimum_time_to_live_out_of_bounds_is_refused()
     {
-        Assert.Throws<ArgumentOutOfRangeException>(() => new Lessor(0));
-        Assert.Throws<ArgumentOutOfRangeException>(() => new Lessor(Lessor.MaxTtlSeconds + 1));
+        Assert.Throws<ArgumentOutOfRangeException>(() => TestState.CreateLessor(0));
+        Assert.Throws<ArgumentOutOfRangeException>(() => TestState.CreateLessor(Lessor.MaxTtlSeconds + 1));
     }
 
     private static ByteString Key(string text) => ByteString.CopyFromUtf8(text);

@@ -6,6 +6,7 @@ using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Tests.Mvcc;
 using WebEtcd.StateMachine.Txn;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Model;
 
@@ -37,7 +38,7 @@ public sealed class HistoryModelTests
         private readonly Random _random;
         private readonly RandomRequests _requests;
         private readonly NaiveStore _model = new();
-        private readonly TestMachine _machine = new(new StateMachineOptions { QuotaBytes = -1 });
+        private readonly TestMachine _machine = new(TestState.Options with { QuotaBytes = -1 });
         private readonly List<InternalRaftRequest> _log = [];
         private byte[] _tables = [];
         private ulong _tablesIndex;

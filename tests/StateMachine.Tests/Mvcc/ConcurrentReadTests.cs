@@ -3,6 +3,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Mvcc;
@@ -17,7 +18,7 @@ public sealed class ConcurrentReadTests
     private const int Writes = 1500;
     private const int LeastReads = 10;
 
-    private readonly TestMachine _machine = new(new StateMachineOptions { QuotaBytes = -1 });
+    private readonly TestMachine _machine = new(TestState.Options with { QuotaBytes = -1 });
     private volatile bool _isWriting = true;
     private int _reads;
 

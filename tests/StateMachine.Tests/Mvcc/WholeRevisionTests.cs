@@ -3,6 +3,7 @@ using System.Text;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Mvcc;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
 namespace WebEtcd.StateMachine.Tests.Mvcc;
@@ -10,7 +11,7 @@ namespace WebEtcd.StateMachine.Tests.Mvcc;
 /// <summary>Pages that are read in the middle of a transaction, after each of its changes, show the state before it.</summary>
 public sealed class WholeRevisionTests
 {
-    private readonly TestMachine _machine = new(new StateMachineOptions { QuotaBytes = -1 });
+    private readonly TestMachine _machine = new(TestState.Options with { QuotaBytes = -1 });
 
     [Fact]
     public void Pages_never_show_half_a_transaction()
@@ -18,7 +19,7 @@ public sealed class WholeRevisionTests
         for (int seed = 1; seed <= 20; seed++)
         {
             var random = new Random(seed);
-            var machine = new TestMachine(new StateMachineOptions { QuotaBytes = -1 });
+            var machine = new TestMachine(TestState.Options with { QuotaBytes = -1 });
             for (int i = 0; i < 40; i++)
             {
                 string before = Pages(machine);

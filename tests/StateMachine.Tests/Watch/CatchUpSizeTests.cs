@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -32,7 +33,7 @@ public sealed class CatchUpSizeTests
     [Fact]
     public void A_revision_that_never_fits_ends_only_the_watchers_that_need_it()
     {
-        var world = new WatchWorld(new WatchOptions { MaxRevisionChanges = static () => IEventHistory.LargeRevisionChanges });
+        var world = new WatchWorld(TestState.Watches with { MaxRevisionChanges = static () => IEventHistory.LargeRevisionChanges });
         long large = world.Txn([.. Enumerable.Range(0, IEventHistory.LargeRevisionChanges + 1).Select(key => ($"k{key}", (string?)"v"))]);
         long next = world.Put("k7");
         world.Watch(Request("k7", start: large));

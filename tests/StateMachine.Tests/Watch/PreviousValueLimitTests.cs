@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -20,7 +21,7 @@ public sealed class PreviousValueLimitTests
     [InlineData(false, 1)]
     public void Watchers_take_turns_and_only_one_that_needs_too_much_alone_is_cancelled(bool isLive, int room)
     {
-        var world = new WatchWorld(new WatchOptions { MaxPreviousBytes = () => Limit });
+        var world = new WatchWorld(TestState.Watches with { MaxPreviousBytes = () => Limit });
         WatchCreateRequest[] requests =
         [
             Request("a", "z", start: 3, id: 1, prevKv: true),
@@ -61,7 +62,7 @@ public sealed class PreviousValueLimitTests
     [InlineData(false)]
     public void Keys_count_also_when_their_values_are_empty(bool isLive)
     {
-        var world = new WatchWorld(new WatchOptions { MaxPreviousBytes = () => Limit });
+        var world = new WatchWorld(TestState.Watches with { MaxPreviousBytes = () => Limit });
         string[] longKeys = [.. Keys.Select(static key => key + Value)];
         WatchCreateRequest[] requests = [Request("a", "z", start: 3, id: 1, prevKv: true), Request("a", "b", start: 3, id: 2, prevKv: true)];
         world.Txn([.. longKeys.Select(key => (key, (string?)""))]);
@@ -78,7 +79,7 @@ public sealed class PreviousValueLimitTests
     [Fact]
     public void The_limit_is_for_each_revision_and_not_for_the_history()
     {
-        var world = new WatchWorld(new WatchOptions { MaxPreviousBytes = () => Limit });
+        var world = new WatchWorld(TestState.Watches with { MaxPreviousBytes = () => Limit });
         for (int i = 0; i < 20; i++)
         {
             world.Txn(("a1", Value), ("a2", Value));

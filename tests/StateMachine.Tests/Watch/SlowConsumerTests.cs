@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -206,7 +207,7 @@ public sealed class SlowConsumerTests
     [Fact]
     public void Batches_shrink_when_values_are_large()
     {
-        var world = new WatchWorld(new WatchOptions { FeedBatchBytes = 100_000 });
+        var world = new WatchWorld(TestState.Watches with { FeedBatchBytes = 100_000 });
         for (int i = 0; i < 1000; i++)
         {
             world.Put("a", new string('x', 10_000));
@@ -222,7 +223,7 @@ public sealed class SlowConsumerTests
     [Fact]
     public void Batches_shrink_when_previous_values_are_large()
     {
-        var world = new WatchWorld(new WatchOptions { FeedBatchBytes = 100_000 });
+        var world = new WatchWorld(TestState.Watches with { FeedBatchBytes = 100_000 });
         long[] puts = [.. Enumerable.Range(0, 100).Select(key => world.Put($"a{key}", new string('x', 10_000)))];
         long[] deletions = [.. Enumerable.Range(0, puts.Length).Select(key => world.Delete($"a{key}"))];
         world.Watch(Request("a", "b", start: deletions[0], prevKv: true));

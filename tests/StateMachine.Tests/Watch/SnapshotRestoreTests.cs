@@ -1,4 +1,5 @@
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -94,7 +95,7 @@ public sealed class SnapshotRestoreTests
     [Fact]
     public void There_is_no_progress_until_everything_below_the_snapshot_is_delivered()
     {
-        var world = new WatchWorld(new WatchOptions { ProgressNotifyIntervalMs = 100 });
+        var world = new WatchWorld(TestState.Watches with { ProgressNotifyIntervalMs = 100 });
         world.Watch(Request("a", progress: true));
         long due = world.Store.NotifyProgress(0);
         world.History.Apply(("a", "1"));

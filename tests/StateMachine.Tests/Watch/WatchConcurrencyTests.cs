@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -21,7 +22,7 @@ public sealed class WatchConcurrencyTests : IDisposable
     [InlineData(3)]
     public async Task All_guarantees_hold_with_every_thread_at_work(int seed)
     {
-        var store = new WatchableStore(_history);
+        var store = new WatchableStore(_history, TestState.Watches);
         using var work = new SemaphoreSlim(0);
         store.WorkAvailable = () => work.Release();
         Session[] sessions = [.. Enumerable.Range(0, SessionCount).Select(i => new Session(store, (seed * 100) + i))];

@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -138,7 +139,7 @@ public sealed class WatchCreationTests
     public void All_streams_together_have_no_more_watchers_than_their_number_and_their_memory_allow(int watchers, int bytes)
     {
         var memory = new MemoryShare("watchers", bytes);
-        var world = new WatchWorld(new WatchOptions { MaxWatchers = watchers, Memory = memory });
+        var world = new WatchWorld(TestState.Watches with { MaxWatchers = watchers, Memory = memory });
         var other = new RecordingSink();
         using WatchStream stream = world.Store.OpenStream(other, new WatchStreamOptions());
         world.Stream.Create(Request(new string('a', 3000)));
@@ -158,7 +159,7 @@ public sealed class WatchCreationTests
     [Fact]
     public void A_stream_gets_its_first_watchers_although_their_memory_is_used_up()
     {
-        var world = new WatchWorld(new WatchOptions { Memory = new MemoryShare("watchers", limitBytes: 0) });
+        var world = new WatchWorld(TestState.Watches with { Memory = new MemoryShare("watchers", limitBytes: 0) });
         var sink = new RecordingSink();
         using WatchStream stream = world.Store.OpenStream(sink, new WatchStreamOptions());
         Array.ForEach(["a", "b", "c", "d"], key => stream.Create(Request(key)));

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -20,7 +21,7 @@ public sealed class WatchFanOutTests(ITestOutputHelper output)
         const int Writes = 50;
         bool isStreamEach = shape.EndsWith("each", StringComparison.Ordinal);
         var history = new MemoryHistory();
-        var store = new WatchableStore(history);
+        var store = new WatchableStore(history, TestState.Watches);
         var sink = new CountingSink();
         WatchStream? shared = isStreamEach ? null : store.OpenStream(sink, new WatchStreamOptions());
         for (int i = 0; i < WatcherCount; i++)
@@ -51,7 +52,7 @@ public sealed class WatchFanOutTests(ITestOutputHelper output)
     public void Ten_thousand_watchers_catch_up_together()
     {
         var history = new MemoryHistory();
-        var store = new WatchableStore(history);
+        var store = new WatchableStore(history, TestState.Watches);
         for (int i = 0; i < 500; i++)
         {
             (long revision, List<Event> events) = history.Apply(("key", "value"));

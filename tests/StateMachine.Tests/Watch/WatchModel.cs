@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 using Filter = WebEtcd.Shared.Protos.WatchCreateRequest.Types.FilterType;
 
@@ -22,7 +23,7 @@ internal sealed class WatchModel
     {
         _random = new Random(seed);
         _maxPreviousBytes = seed % 4 == 0 ? 400 + (seed * 11 % 3300) : long.MaxValue;
-        var options = new WatchOptions
+        WatchOptions options = TestState.Watches with
         {
             ProgressNotifyIntervalMs = 100,
             Jitter = new Random(seed),

@@ -1,11 +1,12 @@
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
 
 public sealed class WatchProgressTests
 {
-    private static readonly WatchOptions EverySecond = new() { ProgressNotifyIntervalMs = 1000, Jitter = new Random(5) };
+    private static readonly WatchOptions EverySecond = TestState.Watches with { ProgressNotifyIntervalMs = 1000, Jitter = new Random(5) };
 
     [Fact]
     public void Asking_for_progress_gives_one_response_for_the_stream_with_the_revision_of_the_store()
@@ -146,7 +147,7 @@ public sealed class WatchProgressTests
     [Fact]
     public void The_interval_is_at_least_100_milliseconds()
     {
-        var world = new WatchWorld(new WatchOptions { ProgressNotifyIntervalMs = 1 });
+        var world = new WatchWorld(TestState.Watches with { ProgressNotifyIntervalMs = 1 });
         world.Watch(Request("a", progress: true));
         Assert.InRange(world.Store.NotifyProgress(0), 100, 110);
     }

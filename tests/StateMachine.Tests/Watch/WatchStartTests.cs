@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
@@ -24,7 +25,7 @@ public sealed class WatchStartTests
     [Fact]
     public void A_start_in_the_future_gets_no_progress_that_is_lower()
     {
-        var world = new WatchWorld(new WatchOptions { ProgressNotifyIntervalMs = 1000 });
+        var world = new WatchWorld(TestState.Watches with { ProgressNotifyIntervalMs = 1000 });
         world.Watch(Request("a", start: 4, progress: true));
         world.Store.NotifyProgress(0);
         world.Put("b");

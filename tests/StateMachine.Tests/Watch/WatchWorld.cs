@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Watch;
+using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Watch;
 
@@ -9,7 +10,7 @@ internal sealed class WatchWorld
 {
     public WatchWorld(WatchOptions? options = null, WatchStreamOptions? streamOptions = null)
     {
-        Store = new WatchableStore(History, options);
+        Store = new WatchableStore(History, options ?? TestState.Watches);
         Stream = Store.OpenStream(Sink, streamOptions ?? new WatchStreamOptions());
     }
 

@@ -32,8 +32,6 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
 
     public long KeyCount => Notes[^1].KeyCount;
 
-    public DateTimeOffset FirstNotedAt => DateTimeOffset.FromUnixTimeMilliseconds(Notes[0].TimeMs);
-
     public DateTimeOffset LastNotedAt => DateTimeOffset.FromUnixTimeMilliseconds(Notes[^1].TimeMs);
 
     /// <summary>Notes that share a data directory, directly or through other notes, belong to one founding. The one with the newest note comes first.</summary>

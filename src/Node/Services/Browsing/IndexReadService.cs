@@ -11,7 +11,7 @@ using WebEtcd.StateMachine.Auth;
 namespace WebEtcd.Node.Services.Browsing;
 
 /// <summary>Reads the key index of this member for the dashboard: linearizable, and with the permissions of a range.</summary>
-internal abstract class IndexReadService(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer)
+internal abstract class IndexReadService(StateReader reader, KeyReadBarrier reads, Authorizer authorizer)
 {
     private const int MaxAttempts = 10;
 
@@ -21,7 +21,7 @@ internal abstract class IndexReadService(StateReader reader, ReadIndexCoordinato
     protected async ValueTask<TPage> ReadAsync<TQuery, TPage>(
         TQuery query, CallContext context, Func<TQuery, AuthState, AuthIdentity, EtcdError?> check, Func<KeyBrowser, TQuery, TPage> read)
     {
-        await reads.WaitForKeysAsync(context);
+        await reads.WaitAsync(context);
         return authorizer.IsOn
             ? await authorizer.ReadAsync(
                 context,
@@ -36,7 +36,7 @@ internal abstract class IndexReadService(StateReader reader, ReadIndexCoordinato
     protected async ValueTask<TPage> ReadPartsAsync<TQuery, TPage>(
         TQuery query, CallContext context, ReadOnlyMemory<byte> prefix, bool isSingleKey, Func<KeyBrowser, (TQuery Query, IReadOnlyList<(ByteString Key, ByteString RangeEnd)>? Readable), TPage> read)
     {
-        await reads.WaitForKeysAsync(context);
+        await reads.WaitAsync(context);
         if (!authorizer.IsOn)
         {
             return Reader.Browse((query, default(IReadOnlyList<(ByteString, ByteString)>)), read);

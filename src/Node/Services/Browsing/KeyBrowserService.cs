@@ -12,10 +12,10 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.Node.Services.Browsing;
 
 /// <summary>Folders, the changes of a key, differences between revisions and the use of space, from the key index of this member.</summary>
-internal sealed class KeyBrowserService(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer, KeySearch search)
+internal sealed class KeyBrowserService(StateReader reader, KeyReadBarrier reads, Authorizer authorizer, KeySearch search)
     : IndexReadService(reader, reads, authorizer), IKeyBrowserService
 {
-    private readonly ReadIndexCoordinator _reads = reads;
+    private readonly KeyReadBarrier _reads = reads;
     private readonly Authorizer _authorizer = authorizer;
 
     public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context) => ReadPartsAsync(
@@ -46,7 +46,7 @@ internal sealed class KeyBrowserService(StateReader reader, ReadIndexCoordinator
             throw new EtcdException(StatusCode.InvalidArgument, $"a preview reads at most {PreviewQuery.MaxKeys} keys, and {PreviewQuery.MaxValueBytes} bytes of each value");
         }
 
-        await _reads.WaitForKeysAsync(context);
+        await _reads.WaitAsync(context);
 
         // On the thread pool, because the caller may be the circuit of a page, which must stay responsive while values are read from the disk.
         return await Task.Run(() => _authorizer.ReadAsync(context, (Service: this, query), static (read, state, identity) => CheckKeys(state, identity, read.query), static (read, _) => read.Service.Preview(read.query)).AsTask(), context.Cancellation);

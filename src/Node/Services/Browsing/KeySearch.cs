@@ -17,7 +17,7 @@ namespace WebEtcd.Node.Services.Browsing;
 /// Searches keys and values of one revision. Like a large range, a search reads in turns of a few milliseconds and locks the index for some hundred keys at a
 /// time. It runs at full speed for the first 150 ms, so that early matches appear at once. After that it pauses between turns while there are writes.
 /// </summary>
-internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer, LargeReadLimiter limiter, TimeProvider time)
+internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Authorizer authorizer, LargeReadLimiter limiter, TimeProvider time)
 {
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(250);
@@ -36,7 +36,7 @@ internal sealed class KeySearch(StateReader reader, ReadIndexCoordinator reads, 
 
         using TextMatcher matcher = new(query.Text, query.IsPattern, query.MatchesCase, query.MatchesWholeWords);
         using NameMatcher names = new(query, matcher);
-        await reads.WaitForKeysAsync(context);
+        await reads.WaitAsync(context);
         ByteString start = query.Prefix.IsEmpty ? FirstKey : ByteString.CopyFrom(query.Prefix.Span);
         var end = ByteString.CopyFrom(KeyRange.EndOfPrefix(query.Prefix.Span));
         (AuthState permissions, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> readableRanges) =

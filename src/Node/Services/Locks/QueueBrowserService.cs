@@ -6,11 +6,11 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Services.Locks;
 
 /// <summary>Queues of locks and elections, from the leases and the key index of this member.</summary>
-internal sealed class QueueBrowserService(StateReader reader, ReadIndexCoordinator reads, Authorizer authorizer) : IQueueBrowserService
+internal sealed class QueueBrowserService(StateReader reader, KeyReadBarrier reads, Authorizer authorizer) : IQueueBrowserService
 {
     public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context)
     {
-        await reads.WaitForKeysAsync(context);
+        await reads.WaitAsync(context);
         return await authorizer.ReadAsync(
             context,
             (reader, query),

@@ -20,7 +20,7 @@ internal sealed class BackupReadService(
     BackupOptions options,
     EtcdStateMachine stateMachine,
     StateReader reader,
-    ReadIndexCoordinator reads,
+    KeyReadBarrier reads,
     Authorizer authorizer,
     NodeStorage storage,
     MemoryBudget memory) : IBackupReadService
@@ -99,7 +99,7 @@ internal sealed class BackupReadService(
         {
             // Deriving a key takes long, and must not block the circuit of a page.
             using IDiskFile file = await Task.Run(open, context.Cancellation);
-            await reads.WaitForKeysAsync(context);
+            await reads.WaitAsync(context);
             BackupComparison comparison = await LongWork.RunAsync(() => Compare(query, file, context.Cancellation), context.Cancellation);
 
             // The caller may have lost the role meanwhile.

@@ -19,7 +19,7 @@ internal sealed class WatcherFinder(
     WatcherCensus census,
     IPeerTransport peers,
     EtcdStateMachine stateMachine,
-    ReadIndexCoordinator reads,
+    KeyReadBarrier reads,
     Authorizer authorizer,
     NodeIdentity identity,
     TimeProvider time,
@@ -141,7 +141,7 @@ internal sealed class WatcherFinder(
     {
         if (revision > stateMachine.Kv.CurrentRevision)
         {
-            await reads.WaitForKeysAsync(context);
+            await reads.WaitAsync(context);
         }
 
         if (revision > stateMachine.Kv.CurrentRevision)

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Node.Tests.Observation.Fakes;
@@ -16,7 +17,7 @@ internal sealed class ObservedMember
     {
         _id = id;
         _time = time;
-        Consensus = new ConsensusState { Term = 3 };
+        Consensus = TestParts.State(term: 3);
         Ledger = new EventLedger(100);
         Start(change ?? (view => view));
     }

@@ -1,6 +1,7 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Consensus;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine.Auth;
 
@@ -12,7 +13,7 @@ public sealed class TokenOwnerTests
     public async Task Displaying_the_owner_of_a_token_does_not_extend_its_life()
     {
         var time = new ManualTime();
-        var tokens = new SimpleTokens(new ConsensusState { AppliedIndex = 5 }, new MonotonicClock(time), TimeSpan.FromSeconds(10), 0);
+        SimpleTokens tokens = TestParts.Tokens(TestParts.State(appliedIndex: 5), new MonotonicClock(time), TimeSpan.FromSeconds(10), 0);
         TokenDraft draft = tokens.Begin();
         ((ITokenRegistry)tokens).Assign("alice", draft.Fingerprint, 5);
         string token = tokens.Finish(draft, "5", "alice", 1);

@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services.Tracing;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
@@ -101,7 +102,7 @@ public sealed class RequestTracerTests
     {
         await using AuthNode node = await AuthNode.StartAsync();
         var time = new SteppedTime();
-        var state = new ConsensusState();
+        ConsensusState state = TestParts.State();
         using var recorder = new TraceRecorder(state, node.Runtime.Headers, time);
         TraceRecording first = recorder.Start(1, 0);
         TraceRecording second = recorder.Start(2, 0);
@@ -114,7 +115,7 @@ public sealed class RequestTracerTests
     [Fact]
     public void A_full_recording_says_that_it_is_cut()
     {
-        var recording = new TraceRecording(new ConsensusState(), putBytes: 1);
+        var recording = new TraceRecording(TestParts.State(), putBytes: 1);
         for (ulong index = 0; index <= TraceRecording.MaxEvents; index++)
         {
             Assert.False(recording.IsCut);
