@@ -12,7 +12,7 @@ internal sealed class CheckpointRotation(long intervalMs)
     /// <summary>Puts a lease at the end if it outlives its turn. A lease that waits already keeps its place.</summary>
     public void Add(LeaseEntry lease, long nowMs)
     {
-        if (lease.ExpiryMs > nowMs + intervalMs)
+        if (lease.ExpiryMs > nowMs + intervalMs + LeaseCountdown.ClockStepMs)
         {
             lease.RotationNode ??= _waiting.AddLast((lease, nowMs));
         }

@@ -6,6 +6,9 @@ namespace WebEtcd.StateMachine.Lease;
 /// </summary>
 internal sealed class LeaseCountdown(LeaseTimes times)
 {
+    /// <summary>Part of each deadline. The clock drops the fraction of a millisecond, so a lease could otherwise end that much too early.</summary>
+    public const long ClockStepMs = 1;
+
     private readonly LeaseHeap _expiries = new();
     private readonly CheckpointRotation _checkpoints = new(times.CheckpointIntervalMs);
 
@@ -15,7 +18,7 @@ internal sealed class LeaseCountdown(LeaseTimes times)
 
     public void Start(LeaseEntry lease, long nowMs)
     {
-        lease.Restart(nowMs + (lease.EffectiveTtlSeconds * 1000));
+        lease.Restart(DeadlineOf(nowMs, lease.EffectiveTtlSeconds));
         Schedule(lease, nowMs);
     }
 
@@ -24,7 +27,7 @@ internal sealed class LeaseCountdown(LeaseTimes times)
         Clear();
         foreach (LeaseEntry lease in leases)
         {
-            lease.Restart(nowMs + (lease.EffectiveTtlSeconds * 1000) + extendMs);
+            lease.Restart(DeadlineOf(nowMs, lease.EffectiveTtlSeconds) + extendMs);
         }
 
         ExpirySpread.Apply(leases, Lessor.RevokeRatePerSecond * 3 / 4);
@@ -74,7 +77,7 @@ internal sealed class LeaseCountdown(LeaseTimes times)
     /// <summary>Gives a lease that has not expired its full time, and ends any delay.</summary>
     public void Renew(LeaseEntry lease, long nowMs)
     {
-        lease.PromisedMs = Math.Max(lease.PromisedMs, nowMs + (lease.TtlSeconds * 1000));
+        lease.PromisedMs = Math.Max(lease.PromisedMs, DeadlineOf(nowMs, lease.TtlSeconds));
         lease.DelayedUntilMs = long.MinValue;
         lease.Phase = LeasePhase.Running;
         _checkpoints.Add(lease, nowMs);
@@ -124,6 +127,8 @@ internal sealed class LeaseCountdown(LeaseTimes times)
     public IEnumerable<LeaseRecord> TakeDueCheckpoints(long nowMs) => _checkpoints.Advance(nowMs)
         .Select(lease => new LeaseRecord(lease.Id, lease.TtlSeconds, (lease.ExpiryMs - nowMs + 999) / 1000))
         .Where(static record => record.RemainingTtlSeconds > 0 && record.RemainingTtlSeconds < record.TtlSeconds);
+
+    private static long DeadlineOf(long nowMs, long ttlSeconds) => nowMs + ClockStepMs + (ttlSeconds * 1000);
 
     private bool IsStalled(long nowMs) => nowMs > _nextRoundMs && nowMs - _nextRoundMs >= times.StallMs;
 

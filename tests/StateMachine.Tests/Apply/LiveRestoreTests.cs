@@ -120,9 +120,9 @@ public sealed class LiveRestoreTests
 
         // If it becomes leader later, it expires them after their full time to live.
         Follower.Leases.Promote(0, 1000);
-        Follower.Leases.TakeExpired(60_999, 10, expired);
-        Assert.Empty(expired);
         Follower.Leases.TakeExpired(61_000, 10, expired);
+        Assert.Empty(expired);
+        Follower.Leases.TakeExpired(61_001, 10, expired);
         Assert.Equal([9L], expired);
     }
 

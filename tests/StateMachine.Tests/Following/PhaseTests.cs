@@ -52,8 +52,8 @@ public sealed class PhaseTests
         Assert.Equal(60, Copy.Machine.Leases.Lookup(Lease, 1_000_000, withKeys: false)!.RemainingTtlSeconds);
 
         _pair.TakeOver();
-        Assert.Equal(0, Copy.Machine.Leases.TakeExpired(59_999, 10, expired));
-        Assert.Equal(1, Copy.Machine.Leases.TakeExpired(60_000, 10, expired));
+        Assert.Equal(0, Copy.Machine.Leases.TakeExpired(60_000, 10, expired));
+        Assert.Equal(1, Copy.Machine.Leases.TakeExpired(60_001, 10, expired));
     }
 
     [Fact]

@@ -15,9 +15,18 @@ public sealed class LeaseExpiryTests
         Assert.Equal(0, _lessor.TakeExpired(1_000_000, 10, _ids));
         Assert.Equal(10, _lessor.Lookup(1, 1_000_000, false)!.RemainingTtlSeconds);
         _lessor.Promote(1000, 1_000_000);
-        Assert.Equal(0, _lessor.TakeExpired(1_010_999, 10, _ids));
-        Assert.Equal(1, _lessor.TakeExpired(1_011_000, 10, _ids));
+        Assert.Equal(0, _lessor.TakeExpired(1_011_000, 10, _ids));
+        Assert.Equal(1, _lessor.TakeExpired(1_011_001, 10, _ids));
         Assert.Equal([1], _ids);
+    }
+
+    [Fact]
+    public void A_lease_that_began_late_in_a_millisecond_still_gets_its_whole_time()
+    {
+        _lessor.Promote(0, 0);
+        Grant(1, 10, 0);
+        Assert.Empty(Take(10_000));
+        Assert.Equal([1], Take(10_001));
     }
 
     [Fact]
@@ -25,10 +34,10 @@ public sealed class LeaseExpiryTests
     {
         _lessor.Promote(0, 0);
         Grant(1, 10, 0);
-        Assert.Equal([1], Take(10_000));
-        Assert.Empty(Take(10_001));
-        Assert.Empty(Take(10_000 + Lessor.RevokeRetryMs - 1));
-        Assert.Equal([1], Take(10_000 + Lessor.RevokeRetryMs));
+        Assert.Equal([1], Take(10_001));
+        Assert.Empty(Take(10_002));
+        Assert.Empty(Take(10_001 + Lessor.RevokeRetryMs - 1));
+        Assert.Equal([1], Take(10_001 + Lessor.RevokeRetryMs));
         _lessor.Revoke(1, out _);
         Assert.Empty(Take(1_000_000));
     }
@@ -53,8 +62,8 @@ public sealed class LeaseExpiryTests
         _lessor.Promote(0, 0);
         Grant(1, 10, 0);
         Assert.Equal(new LeaseRenewal(LeaseRenewalOutcome.Renewed, 10), _lessor.Renew(1, 9999));
-        Assert.Empty(Take(19_998));
-        Assert.Equal([1], Take(19_999));
+        Assert.Empty(Take(19_999));
+        Assert.Equal([1], Take(20_000));
     }
 
     [Fact]
@@ -64,11 +73,11 @@ public sealed class LeaseExpiryTests
         Assert.Equal(LeaseRenewalOutcome.NotPrimary, _lessor.Renew(1, 0).Outcome);
         _lessor.Promote(0, 0);
         Assert.Equal(new LeaseRenewal(LeaseRenewalOutcome.Unknown, 0), _lessor.Renew(2, 0));
-        Assert.Equal(new LeaseRenewal(LeaseRenewalOutcome.ExpiredNotYetRevoked, 0), _lessor.Renew(1, 10_000));
-        Assert.Equal([1], Take(10_000));
-        Assert.Equal(LeaseRenewalOutcome.ExpiredNotYetRevoked, _lessor.Renew(1, 10_000).Outcome);
+        Assert.Equal(new LeaseRenewal(LeaseRenewalOutcome.ExpiredNotYetRevoked, 0), _lessor.Renew(1, 10_001));
+        Assert.Equal([1], Take(10_001));
+        Assert.Equal(LeaseRenewalOutcome.ExpiredNotYetRevoked, _lessor.Renew(1, 10_001).Outcome);
         _lessor.Revoke(1, out _);
-        Assert.Equal(LeaseRenewalOutcome.Unknown, _lessor.Renew(1, 10_000).Outcome);
+        Assert.Equal(LeaseRenewalOutcome.Unknown, _lessor.Renew(1, 10_001).Outcome);
         Grant(2, 10, 0);
         _lessor.Demote();
         Assert.Equal(LeaseRenewalOutcome.NotPrimary, _lessor.Renew(2, 0).Outcome);
@@ -92,13 +101,13 @@ public sealed class LeaseExpiryTests
     {
         _lessor.Promote(0, 0);
         Grant(1, 10, 0);
-        Take(10_000);
+        Take(10_001);
         _lessor.Demote();
         Assert.False(_lessor.IsPrimary);
         Assert.Empty(Take(100_000));
         _lessor.Promote(0, 100_000);
-        Assert.Empty(Take(109_999));
-        Assert.Equal([1], Take(110_000));
+        Assert.Empty(Take(110_000));
+        Assert.Equal([1], Take(110_001));
     }
 
     [Theory]
@@ -153,7 +162,7 @@ public sealed class LeaseExpiryTests
     {
         _lessor.Promote(0, 0);
         Grant(1, 1000, 0);
-        Assert.True(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_000));
+        Assert.True(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_001));
         Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 400_000, appliedIndex: 6).Outcome);
 
         // An earlier clearing does not settle it.
@@ -170,7 +179,7 @@ public sealed class LeaseExpiryTests
     {
         _lessor.Promote(0, 0);
         Grant(1, 1000, 0);
-        Assert.True(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_000));
+        Assert.True(_lessor.AdmitCheckpoint(1, 600, maxIndex: 8, 400_001));
         Assert.Equal(LeaseRenewalOutcome.Renewed, _lessor.Renew(1, 400_000, appliedIndex: 8).Outcome);
     }
 
@@ -196,14 +205,14 @@ public sealed class LeaseExpiryTests
         Grant(1, 10, 0);
         Grant(2, 10, 0);
         Assert.False(_lessor.AdmitExpiry(1));
-        Assert.Equal(2, Take(10_000).Count);
+        Assert.Equal(2, Take(10_001).Count);
         Assert.True(_lessor.AdmitExpiry(1));
 
         _lessor.Revoke(1, out _);
-        Grant(1, 10, 10_000);
+        Grant(1, 10, 10_001);
         Assert.False(_lessor.AdmitExpiry(1));
         _lessor.Demote();
-        _lessor.Promote(0, 10_000);
+        _lessor.Promote(0, 10_001);
         Assert.False(_lessor.AdmitExpiry(2));
     }
 
@@ -214,8 +223,8 @@ public sealed class LeaseExpiryTests
         Grant(1, 10, 0);
         _lessor.Checkpoint(1, 4);
         Assert.Equal(LeaseRenewalOutcome.CheckpointMustBeCleared, _lessor.Renew(1, 9000).Outcome);
-        Assert.Empty(Take(18_999));
-        Assert.Equal([1], Take(19_000));
+        Assert.Empty(Take(19_000));
+        Assert.Equal([1], Take(19_001));
     }
 
     [Theory]
@@ -241,7 +250,8 @@ public sealed class LeaseExpiryTests
             }
         }
 
-        Assert.Equal(expectedMs, nowMs);
+        // The lease lasts a millisecond longer, so the next round finds it.
+        Assert.Equal(expectedMs + 500, nowMs);
     }
 
     [Fact]
@@ -261,7 +271,7 @@ public sealed class LeaseExpiryTests
         Assert.Equal(1, _lessor.TakeDueCheckpoints(600_500, 1, due));
         due.Clear();
 
-        Assert.Equal(2, _lessor.TakeDueCheckpoints(950_000, 1000, due));
+        Assert.Equal(2, _lessor.TakeDueCheckpoints(950_001, 1000, due));
         Assert.Contains(new LeaseRecord(1, 1000, 50), due);
         due.Clear();
 
@@ -285,8 +295,8 @@ public sealed class LeaseExpiryTests
         _lessor.Promote(0, 0);
         Grant(1, 10, 0);
         _lessor.Restore([new LeaseRecord(2, 20, 5)], [], 1000);
-        Assert.Empty(Take(5999));
-        Assert.Equal([2], Take(6000));
+        Assert.Empty(Take(6000));
+        Assert.Equal([2], Take(6001));
     }
 
     private List<long> Take(long nowMs, int limit = 1000)

@@ -305,7 +305,8 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
 
             public void Restart(long fromMs, long lateMs)
             {
-                EarliestMs = fromMs + (ttl * 1000);
+                // The clock may have been up to a millisecond behind.
+                EarliestMs = fromMs + (ttl * 1000) + 1;
                 LatestMs = EarliestMs + lateMs;
                 (TakenMs, IsExpired, MayHaveHadGrace, HasHadGrace) = (0, false, false, false);
             }

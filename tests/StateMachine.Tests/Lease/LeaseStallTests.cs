@@ -64,7 +64,7 @@ public sealed class LeaseStallTests
     public void A_lease_that_was_seen_expired_gets_no_grace()
     {
         Lessor lessor = Start();
-        Assert.True(lessor.Lookup(1, 2000, withKeys: false)!.IsExpired);
+        Assert.True(lessor.Lookup(1, 2001, withKeys: false)!.IsExpired);
         Assert.Equal(LeaseRenewalOutcome.RevocationIsLate, lessor.Renew(1, 10_000).Outcome);
         Assert.Equal([1], Round(lessor, 10_000));
     }
@@ -75,7 +75,7 @@ public sealed class LeaseStallTests
         Lessor lessor = Start();
 
         // The revoker has a backlog, and does not reach the lease.
-        lessor.BeginRound(2000, RoundMs);
+        lessor.BeginRound(2001, RoundMs);
         Assert.Equal([1], Round(lessor, 10_000));
     }
 
@@ -85,8 +85,8 @@ public sealed class LeaseStallTests
         Lessor lessor = Start(electionMs: 5000);
         Assert.Empty(Round(lessor, 20_000));
         lessor.Renew(1, 20_000);
-        Assert.Empty(Round(lessor, 21_999));
-        Assert.Equal([1], Round(lessor, 22_000));
+        Assert.Empty(Round(lessor, 22_000));
+        Assert.Equal([1], Round(lessor, 22_001));
     }
 
     [Fact]
@@ -98,21 +98,21 @@ public sealed class LeaseStallTests
         Assert.Empty(Round(lessor, 100_000));
         Assert.Empty(Round(lessor, 200_000));
         lessor.ReleaseExpiry(200_000);
-        Assert.Equal([1], Round(lessor, 202_000));
+        Assert.Equal([1], Round(lessor, 202_001));
     }
 
     [Fact]
     public void The_source_of_a_takeover_can_extend_an_expired_lease_beyond_its_ttl()
     {
         Lessor lessor = Start();
-        Assert.Equal([1], Round(lessor, 2000));
+        Assert.Equal([1], Round(lessor, 2001));
         lessor.Extend(1, 60_000);
         Assert.False(lessor.AdmitExpiry(1));
         Assert.Equal(LeaseRenewalOutcome.Renewed, lessor.Renew(1, 2000).Outcome);
         Assert.Equal(58, lessor.Lookup(1, 2000, withKeys: false)!.RemainingTtlSeconds);
     }
 
-    /// <summary>Lease 1 expires at 2 s.</summary>
+    /// <summary>Lease 1 expires a millisecond after 2 s.</summary>
     private static Lessor Start(long electionMs = 1000)
     {
         var lessor = new Lessor(minTtlSeconds: 1, LeaseTimes.Of(electionMs));

@@ -116,10 +116,10 @@ public sealed class LessorTests
         _lessor.Promote(0, 0);
         Grant(1, 10, 0);
         Assert.Equal(10, _lessor.Lookup(1, 0, false)!.RemainingTtlSeconds);
-        Assert.Equal(9, _lessor.Lookup(1, 1, false)!.RemainingTtlSeconds);
-        Assert.Equal(9, _lessor.Lookup(1, 1000, false)!.RemainingTtlSeconds);
-        Assert.Equal(0, _lessor.Lookup(1, 9001, false)!.RemainingTtlSeconds);
-        Assert.False(_lessor.Lookup(1, 9999, false)!.IsExpired);
+        Assert.Equal(9, _lessor.Lookup(1, 2, false)!.RemainingTtlSeconds);
+        Assert.Equal(9, _lessor.Lookup(1, 1001, false)!.RemainingTtlSeconds);
+        Assert.Equal(0, _lessor.Lookup(1, 9002, false)!.RemainingTtlSeconds);
+        Assert.False(_lessor.Lookup(1, 10_000, false)!.IsExpired);
         LeaseInfo expired = _lessor.Lookup(1, 99_000, false)!;
         Assert.True(expired.IsExpired);
         Assert.Equal(0, expired.RemainingTtlSeconds);
