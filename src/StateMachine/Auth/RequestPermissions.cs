@@ -78,7 +78,7 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
     /// <summary>Checks that the caller may delete all keys of a lease. A missing lease has no keys.</summary>
     public EtcdError? CheckLease(long id) => State.CheckWrite(Caller, Zero, Zero) is null
         ? null
-        : Lessor.CheckKeys(id, this, static (self, key) => self.State.CheckWrite(self.Caller, key, ByteString.Empty));
+        : Lessor.CheckKeys(id, this, static (self, bounds) => self.MayWriteAll(bounds), static (self, key) => self.CheckWrite(key));
 
     /// <summary>Checks that the caller may read the keys of all leases, because the list of leases reveals these keys.</summary>
     public EtcdError? CheckLeaseList()
@@ -99,6 +99,11 @@ internal readonly record struct RequestPermissions(AuthState State, Lessor Lesso
 
         return State.CheckUser(Caller);
     }
+
+    private EtcdError? CheckWrite(ByteString key) => State.CheckWrite(Caller, key, ByteString.Empty);
+
+    /// <summary>A range excludes its end, so the last key needs its own check.</summary>
+    private bool MayWriteAll(KeyBounds bounds) => State.CheckWrite(Caller, bounds.First, bounds.Last) is null && CheckWrite(bounds.Last) is null;
 
     /// <param name="checkedLease">A lease that has passed the check already, or 0.</param>
     private EtcdError? Check(PutRequest request, long checkedLease) =>

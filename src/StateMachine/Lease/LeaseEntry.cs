@@ -34,13 +34,32 @@ internal sealed class LeaseEntry(long id, long ttlSeconds)
     /// <summary>The last checkpoint that this leader has appended for the lease is at or before this log index; 0 if there is none.</summary>
     public ulong CheckpointIndex { get; set; }
 
+    /// <summary>Change them with <see cref="AddKey"/> and <see cref="RemoveKey"/>.</summary>
     public HashSet<ByteString> Keys { get; } = [];
+
+    /// <summary>Null until a check of permissions needs them.</summary>
+    public KeyBounds? Bounds { get; set; }
 
     /// <summary>The time that a new primary gives the lease: the remaining time of its checkpoint, or its full time without a checkpoint.</summary>
     public long EffectiveTtlSeconds => RemainingTtlSeconds > 0 ? RemainingTtlSeconds : TtlSeconds;
 
     /// <summary>Whether the log has a remaining time, applied or not, that a new primary would use.</summary>
     public bool HasCheckpoint(ulong appliedIndex) => RemainingTtlSeconds > 0 || CheckpointIndex > appliedIndex;
+
+    public void AddKey(ByteString key)
+    {
+        Keys.Add(key);
+        Bounds?.Add(key);
+    }
+
+    public void RemoveKey(ByteString key)
+    {
+        Keys.Remove(key);
+        if (Keys.Count < KeyBounds.MinKeys || Bounds?.Remove(key) == false)
+        {
+            Bounds = null;
+        }
+    }
 
     /// <summary>Forgets all that an earlier countdown has decided.</summary>
     public void Restart(long promisedMs)

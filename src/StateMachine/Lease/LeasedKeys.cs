@@ -18,12 +18,8 @@ internal sealed class LeasedKeys
 
     public int Count => _leaseByKey.Count;
 
-    public static ByteString[] SortedKeysOf(LeaseEntry lease)
-    {
-        ByteString[] keys = [.. lease.Keys];
-        s_keySort.Sort(keys);
-        return keys;
-    }
+    /// <summary>Takes long for a large lease, so call it without the lessor's lock.</summary>
+    public static void Sort(ByteString[] keys) => s_keySort.Sort(keys);
 
     public void Attach(LeaseEntry lease, ByteString key)
     {
@@ -34,12 +30,12 @@ internal sealed class LeasedKeys
                 return;
             }
 
-            previousLease.Keys.Remove(key);
+            previousLease.RemoveKey(key);
             Queues.Remove(key, previousLease.Id);
         }
 
         Queues.Add(key, lease.Id);
-        lease.Keys.Add(key);
+        lease.AddKey(key);
         _leaseByKey[key] = lease;
     }
 
@@ -47,15 +43,15 @@ internal sealed class LeasedKeys
     {
         if (_leaseByKey.Remove(key, out LeaseEntry? lease))
         {
-            lease.Keys.Remove(key);
+            lease.RemoveKey(key);
             Queues.Remove(key, lease.Id);
         }
     }
 
-    /// <summary>Detaches all keys of a lease and returns them in order.</summary>
+    /// <summary>Detaches all keys of a lease and returns them in any order.</summary>
     public ByteString[] DetachAll(LeaseEntry lease)
     {
-        ByteString[] keys = SortedKeysOf(lease);
+        ByteString[] keys = [.. lease.Keys];
         foreach (ByteString key in keys)
         {
             _leaseByKey.Remove(key);
@@ -63,6 +59,7 @@ internal sealed class LeasedKeys
         }
 
         lease.Keys.Clear();
+        lease.Bounds = null;
         return keys;
     }
 

@@ -168,6 +168,7 @@ public sealed class Lessor
     /// <summary>Removes a lease; false if it does not exist. The caller deletes the keys in the given order, in one revision.</summary>
     public bool Revoke(long id, out IReadOnlyList<ByteString> sortedKeys)
     {
+        ByteString[] keys;
         lock (_gate)
         {
             if (!_leases.Remove(id, out LeaseEntry? lease))
@@ -177,14 +178,16 @@ public sealed class Lessor
             }
 
             lease.IsRemoved = true;
-            sortedKeys = _keys.DetachAll(lease);
+            keys = _keys.DetachAll(lease);
             if (IsCounting)
             {
                 _countdown.Remove(lease);
             }
-
-            return true;
         }
+
+        LeasedKeys.Sort(keys);
+        sortedKeys = keys;
+        return true;
     }
 
     /// <summary>Applies a checkpoint: sets the remaining time that a new primary will give the lease; 0 clears it. Unknown leases are ignored.</summary>
@@ -257,6 +260,8 @@ public sealed class Lessor
     /// <summary>Describes a lease; null if it does not exist.</summary>
     public LeaseInfo? Lookup(long id, long nowMs, bool withKeys)
     {
+        LeaseInfo info;
+        ByteString[] keys;
         lock (_gate)
         {
             if (!_leases.TryGetValue(id, out LeaseEntry? lease))
@@ -265,20 +270,38 @@ public sealed class Lessor
             }
 
             long remainingMs = IsCounting ? _countdown.Observe(lease, nowMs) : lease.EffectiveTtlSeconds * 1000;
-            IReadOnlyList<ByteString> keys = withKeys ? LeasedKeys.SortedKeysOf(lease) : [];
-            return new LeaseInfo(id, lease.TtlSeconds, remainingMs / 1000, IsExpired: remainingMs == 0, lease.Keys.Count, keys);
+            keys = withKeys ? [.. lease.Keys] : [];
+            info = new LeaseInfo(id, lease.TtlSeconds, remainingMs / 1000, IsExpired: remainingMs == 0, lease.Keys.Count, keys);
         }
+
+        LeasedKeys.Sort(keys);
+        return info;
     }
 
     /// <summary>Checks the keys of a lease in any order, without copying them. Returns the first error; null for a missing lease.</summary>
-    /// <param name="check">Runs under the lock of all leases.</param>
-    internal EtcdError? CheckKeys<TState>(long id, TState state, Func<TState, ByteString, EtcdError?> check)
+    /// <param name="passesAll">True only if every key within the bounds would pass <paramref name="check"/>.</param>
+    /// <param name="check">Both functions run under the lock of all leases.</param>
+    internal EtcdError? CheckKeys<TState>(
+        long id, TState state, Func<TState, KeyBounds, bool> passesAll, Func<TState, ByteString, EtcdError?> check)
     {
         lock (_gate)
         {
             if (!_leases.TryGetValue(id, out LeaseEntry? lease))
             {
                 return null;
+            }
+
+            if (lease.Keys.Count >= KeyBounds.MinKeys)
+            {
+                if (lease.Bounds is null || (!lease.Bounds.AreTight && !passesAll(state, lease.Bounds)))
+                {
+                    lease.Bounds = new KeyBounds(lease.Keys);
+                }
+
+                if (passesAll(state, lease.Bounds))
+                {
+                    return null;
+                }
             }
 
             foreach (ByteString key in lease.Keys)

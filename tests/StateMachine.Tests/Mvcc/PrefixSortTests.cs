@@ -21,9 +21,8 @@ public sealed class PrefixSortTests
 
             ByteString[] keys = [.. names.Select(name => ByteString.CopyFrom(name))];
             random.Shuffle(keys);
-            var lease = new LeaseEntry(1, 1);
-            lease.Keys.UnionWith(keys);
-            keys = LeasedKeys.SortedKeysOf(lease);
+            keys = [.. keys.Distinct()];
+            LeasedKeys.Sort(keys);
             IEnumerable<string> expected = names.Select(name => Convert.ToHexString(name)).Distinct().Order(StringComparer.Ordinal);
             Assert.True(expected.SequenceEqual(keys.Select(key => Convert.ToHexString(key.Span))), $"seed {seed}");
         }
