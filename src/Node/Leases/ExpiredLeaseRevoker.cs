@@ -77,8 +77,8 @@ internal sealed partial class ExpiredLeaseRevoker(
         }
         catch (EtcdException error)
         {
-            // TakeExpired returns these leases again later.
-            NotConfirmed(expired.Count, error.Message);
+            // Without a confirmation no lease counts as expired, so their number is unknown.
+            NotConfirmed(error.Message);
         }
 
         return true;
@@ -101,6 +101,8 @@ internal sealed partial class ExpiredLeaseRevoker(
     [LoggerMessage(Message = "Lease {LeaseId:x} has expired but could not be revoked: {Reason}")]
     private partial void NotRevoked(LogLevel level, long leaseId, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Count} expired leases are not revoked yet, as leadership could not be confirmed: {Reason}")]
-    private partial void NotConfirmed(int count, string reason);
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Expired leases, if there are any, are not revoked yet, as leadership could not be confirmed: {Reason}")]
+    private partial void NotConfirmed(string reason);
 }
