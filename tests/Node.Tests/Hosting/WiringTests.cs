@@ -9,6 +9,7 @@ using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
+using WebEtcd.Peers;
 using WebEtcd.Shared.Secrets;
 using WebEtcd.Shared.Values;
 using WebEtcd.Testing;
@@ -60,6 +61,13 @@ public sealed class WiringTests : IDisposable
 
         MakeAll(builder.Services, app.Services);
 
+        PeerMethod[] unanswered = variant switch
+        {
+            "join" => [PeerMethod.FollowProgress, PeerMethod.FollowCapacity],
+            "follow" => [PeerMethod.Join],
+            _ => [PeerMethod.Join, PeerMethod.FollowProgress, PeerMethod.FollowCapacity],
+        };
+        Assert.Equal(Enum.GetValues<PeerMethod>().Except(unanswered), app.Services.GetServices<PeerCall>().Select(call => call.Method).Order());
         await app.Services.GetRequiredService<StartPorts>().StopAsync(CancellationToken.None);
     }
 

@@ -1,10 +1,12 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Security;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Pacing;
 using WebEtcd.Shared.Protos.Tokens;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Tests.Testing;
 
@@ -32,6 +34,22 @@ internal static class TestParts
             Rules = new ReadRules(),
             IsLeaderLost = isLeaderLost ?? (() => state.LeaderId == 0),
         };
+
+    /// <summary>It applies each batch on the caller's thread.</summary>
+    public static ApplyLoop Apply(EtcdStateMachine machine, MonotonicClock clock)
+    {
+        var tracker = new ProposalTracker(1, DateTimeOffset.UnixEpoch, clock, 1 << 20, 5000);
+        return new ApplyLoop(machine, tracker, clock, State(), static _ => { })
+        {
+            AppliesInline = true,
+            Meters = new NodeMeters(),
+            Memory = null,
+            ResponseMeter = null,
+            AfterBatch = static _ => { },
+            TermBegan = static _ => { },
+            OverQuota = static () => { },
+        };
+    }
 
     public static SimpleTokens Tokens(
         ConsensusState state, MonotonicClock clock, TimeSpan timeToLive, ulong lastReplayedIndex,

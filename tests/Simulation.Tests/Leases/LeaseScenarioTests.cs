@@ -1,5 +1,6 @@
 using WebEtcd.Node.Services;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
 using WebEtcd.Simulation.Tests.Clients;
 using WebEtcd.Simulation.Tests.World;
 
@@ -45,6 +46,66 @@ public sealed class LeaseScenarioTests
         Assert.Equal(term, world.Leader!.Raft.HardState.Term);
     }
 
+    [Theory]
+    [InlineData(9, 0)]
+    [InlineData(12, 15)]
+    public void The_election_timeout_decides_on_a_stall_and_its_grace(int pauseSeconds, int graceSeconds)
+    {
+        using LeaseWorld world = Start(founders: 1, electionMs: 5000);
+        long id = world.Grant(1, 8)[0];
+
+        world.PauseFor(world.Running, pauseSeconds * Second);
+        if (graceSeconds > 0)
+        {
+            world.RunFor((graceSeconds - 1) * Second);
+            Assert.True(Exists(world, id));
+        }
+
+        world.RunFor(2 * Second);
+        Assert.False(Exists(world, id));
+    }
+
+    [Fact]
+    public void A_renewal_clears_a_checkpoint_that_is_appended_but_not_committed()
+    {
+        using LeaseWorld world = Start();
+        long id = world.Grant(1, 60)[0];
+        MemberLife leader = world.Leader!;
+        world.Faults.DropsAppends = true;
+        world.RunUntil(() => leader.Runtime.Consensus.Log.LastIndex > leader.State.AppliedIndex);
+
+        SimulatedStream stream = Renew(world, leader, [id]);
+        world.RunFor(100 * Millisecond);
+        world.Faults.DropsAppends = false;
+        world.RunUntil(() => stream.Responses.Count == 1 && leader.Runtime.Consensus.Log.LastIndex == leader.State.AppliedIndex);
+
+        Assert.Equal(60, stream.Responses[0].TTL);
+        Assert.Contains(world.Committed, entry => entry.Request.LeaseCheckpoint?.Checkpoints[0].RemainingTTL > 0);
+        Assert.Equal(0, leader.State.Leases.Records().Single().RemainingTtlSeconds);
+    }
+
+    [Fact]
+    public void Canceled_renewals_give_their_forwarding_slots_back()
+    {
+        using LeaseWorld world = Start();
+        long id = world.Grant(1, 60)[0];
+        MemberLife follower = world.Followers[0].Life!;
+        using var cancellation = new CancellationTokenSource();
+        List<Task> renewals = [];
+        follower.Enter(() => follower.Threads.Run(() => renewals.AddRange(Enumerable.Range(0, 600).Select(_ =>
+            follower.Services.Leases.KeepAliveAsync(new() { ID = id }, new CallContext { Cancellation = cancellation.Token }).AsTask()))));
+        world.RunUntil(() => follower.Services.UsedForwardingSlots == ForwardingLimiter.MaxCallsToLeader);
+        Assert.Throws<InvalidOperationException>(world.RequireFreeForwardingSlots);
+
+        follower.Enter(() => follower.Threads.Run(cancellation.Cancel));
+        world.RunUntil(() => renewals.TrueForAll(renewal => renewal.IsCompleted));
+
+        Assert.All(renewals, renewal => Assert.True(renewal.IsCanceled));
+        world.RequireFreeForwardingSlots();
+        SimulatedStream stream = Renew(world, follower, [id]);
+        world.RunUntil(() => stream.Responses.Count == 1);
+    }
+
     [Fact]
     public void A_late_revocation_holds_back_no_other_response() =>
         Assert.Equal([0, 60], RenewBehindExpiredLease(new LeaseTampering()));
@@ -58,7 +119,7 @@ public sealed class LeaseScenarioTests
     {
         using LeaseWorld world = Start();
         long id = world.Grant(1, 2)[0];
-        world.RunFor(2 * Second);
+        world.RunFor((2 * Second) + Millisecond);
         Assert.True(Exists(world, id));
 
         SimulatedStream stream = Renew(world, world.Leader!, [id]);
@@ -220,7 +281,7 @@ public sealed class LeaseScenarioTests
         var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = leader.MemberId };
         leader.Enter(() => leader.Runtime.Consensus.Inbox.Post(
             leader.Runtime.Consensus.Tracker.Register(new InternalRaftRequest { Alarm = alarm }, CancellationToken.None)));
-        world.RunFor(2 * Second);
+        world.RunFor((2 * Second) + Millisecond);
 
         SimulatedStream stream = Renew(world, world.Followers[0].Life!, [expired, alive]);
         world.RunFor(1100 * Millisecond);

@@ -133,6 +133,15 @@ internal class SimulatedWorld
         }
     }
 
+    /// <summary>Call it when all renewals have ended. A follower whose slots leak stops forwarding renewals for good.</summary>
+    public void RequireFreeForwardingSlots()
+    {
+        if (_members.Values.FirstOrDefault(static member => member.Life?.Services.UsedForwardingSlots > 0) is { } leaking)
+        {
+            throw new InvalidOperationException($"member {leaking.Id} keeps {leaking.Life!.Services.UsedForwardingSlots} forwarding slots");
+        }
+    }
+
     /// <summary>Starts a member that is down. If its disk fails during that, it is down again.</summary>
     public virtual void Start(SimulatedMember member)
     {

@@ -86,6 +86,7 @@ internal sealed class SimulationRun
         if (isWell)
         {
             Drain();
+            World.RequireFreeForwardingSlots();
         }
 
         Judge(isWell);

@@ -1,0 +1,50 @@
+using WebEtcd.Node.Following;
+using WebEtcd.Node.Services;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing.Network;
+
+namespace WebEtcd.Node.Tests.Following;
+
+/// <summary>An assembled standby that has never reached its source, so its log does not say yet that it is one.</summary>
+public sealed class StandbyGuardTests
+{
+    private readonly string _follow = $"--follow=http://127.0.0.1:{LoopbackPorts.Free()}";
+
+    [Fact]
+    public async Task It_refuses_writes_without_a_log_entry_and_shows_no_empty_store()
+    {
+        await using AuthNode node = await AuthNode.StartAsync(_follow);
+        string source = node.Get<IFollowSource>().Name;
+        ulong index = node.Runtime.State.Machine.AppliedIndex;
+
+        // The services refuse all calls before the first copy, so this write goes past them.
+        var put = new InternalRaftRequest { Put = new PutRequest { Key = AuthNode.Bytes("k") } };
+        EtcdError? refusal = await RpcMatrixTests.ErrorOfAsync(() => node.Get<Proposer>().ProposeAsync<PutResponse>(put, CallContext.None).AsTask());
+
+        Assert.Equal(EtcdErrors.FollowsAnotherCluster(source), refusal);
+        Assert.Equal(EtcdErrors.StillCopying(source), await RpcMatrixTests.ErrorOfAsync(() => ReadAsync(node)));
+        Assert.Equal(index, node.Runtime.State.Machine.AppliedIndex);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Reads_and_health_need_the_source_only_if_writes_are_forwarded(bool forwardsWrites)
+    {
+        await using AuthNode node = await AuthNode.StartAsync(_follow, $"--follow-forward-writes={forwardsWrites}");
+        KeyReadBarrier reads = node.Get<KeyReadBarrier>();
+
+        EtcdError?[] errors = await Task.WhenAll(
+            RpcMatrixTests.ErrorOfAsync(() => reads.WaitAsync(CallContext.None).AsTask()),
+            RpcMatrixTests.ErrorOfAsync(() => node.Get<INodeHealth>().LinearizableReadAsync(CancellationToken.None).AsTask()));
+
+        Assert.All(errors, error => Assert.Equal(forwardsWrites ? StatusCode.Unavailable : null, error?.Code));
+        await reads.WaitAsync(new CallContext { AcceptsLocalState = true });
+    }
+
+    private static Task<RangeResponse> ReadAsync(AuthNode node) =>
+        node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("k") }, CallContext.None).AsTask();
+}
