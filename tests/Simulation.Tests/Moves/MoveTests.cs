@@ -6,7 +6,9 @@ namespace WebEtcd.Simulation.Tests.Moves;
 [Trait(Needs.Trait, Needs.Time)]
 public sealed class MoveTests(ITestOutputHelper output)
 {
+    private const string SeedVariable = "WEBETCD_SIM_SEEDS";
     private const int FirstFixedSeed = 1001;
+    private const int FixedSeeds = 500;
 
     /// <summary>The fixed seeds that violate an invariant. The manual names their kinds.</summary>
     private static readonly Dictionary<int, Invariant> Known = new()
@@ -24,24 +26,35 @@ public sealed class MoveTests(ITestOutputHelper output)
         [1428] = Invariant.Recovery,
     };
 
+    /// <summary>No leader knows the bandwidth of idle links, so some new worlds will always violate an invariant. They only report that.</summary>
     [Fact]
     public void Moves_do_no_harm_in_the_fixed_worlds()
     {
-        foreach (int seed in Enumerable.Range(FirstFixedSeed, LongRun.Count(quick: 6, medium: 60, large: 500)))
+        List<int> reported = [];
+        foreach (int seed in ChooseSeeds())
         {
-            Violation? violation = Judge(seed);
-            bool isKnown = violation is not null && Known.TryGetValue(seed, out Invariant known) && known == violation.Invariant;
-            Assert.True(violation is null || isKnown, $"WEBETCD_SIM_SEEDS={seed}-{seed} violates {violation?.Text}");
+            if (Judge(seed) is { } violation)
+            {
+                bool isFixed = seed is >= FirstFixedSeed and < FirstFixedSeed + FixedSeeds;
+                bool isKnown = Known.TryGetValue(seed, out Invariant known) && known == violation.Invariant;
+                Assert.True(
+                    !isFixed || isKnown,
+                    $"seed {seed} violates {violation.Text}\n"
+                        + $"again with: {SeedVariable}={seed}-{seed} dotnet test tests/Simulation.Tests --filter {nameof(MoveTests)}");
+                reported.Add(seed);
+            }
         }
+
+        output.WriteLine($"{reported.Count} worlds violate an invariant: {string.Join(' ', reported)}");
     }
 
-    /// <summary>No leader knows the bandwidth of idle links, so some worlds will always violate an invariant. A crash fails the test.</summary>
-    [Fact]
-    public void Violations_in_new_worlds_are_reported()
+    /// <summary>The seeds of the variable. Without it, the fixed seeds, and new ones if the run has another first seed.</summary>
+    private static IEnumerable<int> ChooseSeeds()
     {
-        int[] seeds = SeedRange.AreUsual ? [] : [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 0, medium: 30, large: 500))];
-        int[] violating = [.. seeds.Where(seed => Judge(seed) is not null)];
-        output.WriteLine($"{violating.Length} of {seeds.Length} new worlds violate an invariant: {string.Join(' ', violating)}");
+        IEnumerable<int> chosen = SeedRange.Of(SeedVariable, SeedRange.AreUsual ? 0 : LongRun.Count(quick: 0, medium: 30, large: 500));
+        return string.IsNullOrEmpty(Environment.GetEnvironmentVariable(SeedVariable))
+            ? Enumerable.Range(FirstFixedSeed, LongRun.Count(quick: 6, medium: 60, large: FixedSeeds)).Concat(chosen)
+            : chosen;
     }
 
     private Violation? Judge(int seed)
