@@ -53,7 +53,7 @@ internal sealed partial class ClientCertificates(SecretFolder folder, DateTimeOf
             lines.Add($"Damaged lines of {folder.Issued.Path} are left out: {damagedLines}.");
         }
 
-        lines.AddRange(["", $"{Unlisted}.", "The Cluster page and /api/v1/cluster show root the certificates that are in use."]);
+        lines.AddRange(["", $"{Unlisted}.", "To see which certificates are in use, sign in as root, and open the Cluster page or /api/v1/cluster."]);
         return string.Join('\n', lines);
     }
 

@@ -177,7 +177,7 @@ internal static class JoinReasons
         "Restart all members with the same --cluster-size, or stop those that should leave. Until then no member is removed.");
 
     public static JoinReason Missing(int count, int size) => Of(
-        $"--cluster-size is {size}, but the cluster has {count} of them.",
+        $"--cluster-size is {size}, but the cluster's number of members is only {count}.",
         "Start the missing members with --join, or lower --cluster-size.");
 
     public static JoinReason NotLowered(int count, int size) => Of(
