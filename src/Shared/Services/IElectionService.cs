@@ -6,7 +6,7 @@ namespace WebEtcd.Shared.Services;
 /// <summary>Elects one leader among several candidates. All methods throw <see cref="EtcdException"/> for expected failures.</summary>
 public interface IElectionService
 {
-    /// <summary>Waits until the caller is leader. If the wait is cancelled or fails, the candidate is removed.</summary>
+    /// <summary>Waits until the caller is leader. A failed or cancelled wait removes the candidate, unless another call may lead with it.</summary>
     ValueTask<CampaignResponse> CampaignAsync(CampaignRequest request, CallContext context);
 
     /// <summary>Changes the value of the leader.</summary>

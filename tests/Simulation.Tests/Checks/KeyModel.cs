@@ -70,11 +70,11 @@ internal sealed class KeyModel(long minTtlSeconds)
         var after = new KeyValue
         {
             Key = put.Key,
-            Value = put.Value,
+            Value = put.IgnoreValue ? before!.Value : put.Value,
             CreateRevision = before?.CreateRevision ?? Revision + 1,
             ModRevision = Revision + 1,
             Version = (before?.Version ?? 0) + 1,
-            Lease = put.Lease,
+            Lease = put.IgnoreLease ? before!.Lease : put.Lease,
         };
         _keys[key] = after;
         _events.Add(new ModelEvent(new Event { Type = Event.Types.EventType.Put, Kv = after }, before));
@@ -120,6 +120,9 @@ internal sealed class KeyModel(long minTtlSeconds)
             {
                 RequestOp.RequestOneofCase.RequestPut => new ResponseOp { ResponsePut = Put(op.RequestPut) },
                 RequestOp.RequestOneofCase.RequestDeleteRange => new ResponseOp { ResponseDeleteRange = Delete(op.RequestDeleteRange) },
+
+                // Compares come before all writes, so this is right only for a nested transaction without a write before it.
+                RequestOp.RequestOneofCase.RequestTxn => new ResponseOp { ResponseTxn = (TxnResponse?)Txn(op.RequestTxn).Response },
                 _ => new ResponseOp { ResponseRange = Range(op.RequestRange) },
             });
         }
@@ -127,9 +130,10 @@ internal sealed class KeyModel(long minTtlSeconds)
         return Done(response);
     }
 
-    private bool Holds(Compare compare)
+    private bool Holds(Compare compare) => In(compare.Key, compare.RangeEnd).DefaultIfEmpty().All(found => Holds(compare, found));
+
+    private static bool Holds(Compare compare, KeyValue? found)
     {
-        KeyValue? found = _keys.GetValueOrDefault(compare.Key.ToStringUtf8());
         int order = compare.Target switch
         {
             Compare.Types.CompareTarget.Version => (found?.Version ?? 0).CompareTo(compare.Version),

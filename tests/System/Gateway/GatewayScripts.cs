@@ -254,11 +254,13 @@ internal static class QueueGatewayScripts
     private const string Leader = "/v3/election/leader";
     private const string Everything = """{"key":"AA==","range_end":"AA=="}""";
 
+    /// <summary>Unlike in etcd, a call that is repeated with the same lease writes its key again. Such calls come last in a script.</summary>
+    private static readonly string[] AfterRepeatedCall = ["revision", "mod_revision", "version"];
+
     public static IReadOnlyList<GatewayCall> Lock =>
     [
         Post("/v3/lease/grant", """{"TTL":600,"ID":77}"""),
         Post("/v3/lease/grant", """{"TTL":600,"ID":-5}"""),
-        Post(LockPath, """{"name":"YQ==","lease":77}"""),
         Post(LockPath, """{"name":"YQ==","lease":77}"""),
         Post(LockPath, """{"name":"Yg==","lease":-5}"""),
         Post("/v3/kv/range", Everything),
@@ -276,6 +278,8 @@ internal static class QueueGatewayScripts
         Bad(LockPath, """{"name":5}"""),
         Post("/v3/lease/revoke", """{"ID":77}"""),
         Post("/v3/kv/range", """{"key":"YQ==","range_end":"Yg=="}"""),
+        Post(LockPath, """{"name":"Yg==","lease":-5}""") with { Masks = AfterRepeatedCall },
+        Post("/v3/kv/range", """{"key":"Yg==","range_end":"Yw=="}""") with { Masks = AfterRepeatedCall },
     ];
 
     public static IReadOnlyList<GatewayCall> Election =>
@@ -285,8 +289,6 @@ internal static class QueueGatewayScripts
         Post("/v3/lease/leases", "{}"),
         Post("/v3/lease/grant", """{"TTL":600,"ID":77}"""),
         Post(Campaign, """{"name":"ZQ==","lease":77,"value":"MQ=="}"""),
-        Post(Campaign, """{"name":"ZQ==","lease":77,"value":"MQ=="}"""),
-        Post(Campaign, """{"name":"ZQ==","lease":77,"value":"Mg=="}"""),
         Post(Campaign, """{"name":"ZQ==","lease":999,"value":"Mg=="}"""),
         Post(Leader, """{"name":"ZQ=="}"""),
         Post("/v3/election/observe", """{"name":"ZQ=="}""") with { Lines = 1 },
@@ -306,5 +308,9 @@ internal static class QueueGatewayScripts
         Post(Campaign, """{"name":"eg=="}""") with { Masks = ["key", "lease"] },
         Post(Campaign, """{"value":"MQ=="}""") with { Masks = ["key", "lease"] },
         Post("/v3/kv/range", """{"key":"AA==","range_end":"AA==","count_only":true}"""),
+        Post(Campaign, """{"name":"ZQ==","lease":77,"value":"MQ=="}"""),
+        Post(Campaign, """{"name":"ZQ==","lease":77,"value":"MQ=="}""") with { Masks = AfterRepeatedCall },
+        Post(Campaign, """{"name":"ZQ==","lease":77,"value":"Mg=="}""") with { Masks = AfterRepeatedCall },
+        Post(Leader, """{"name":"ZQ=="}""") with { Masks = AfterRepeatedCall },
     ];
 }

@@ -14,9 +14,8 @@ internal sealed class ElectionService(LeaseQueue queue, LeaderObserver observer,
         try
         {
             long lease = await queue.GetOrGrantLeaseAsync(request.Lease, context);
-            ByteString prefix = LeaseQueue.PrefixOf(request.Name);
-            Candidate candidate = await queue.EnterAsync(prefix, lease, request.Value, context);
-            ResponseHeader header = await WaitForLeadershipAsync(prefix, candidate, lease, request.Value, context);
+            Candidate candidate = await queue.EnterAsync(LeaseQueue.PrefixOf(request.Name), lease, request.Value, context);
+            ResponseHeader header = await WaitForLeadershipAsync(candidate, lease, request.Value, context);
             return new CampaignResponse
             {
                 Header = header,
@@ -78,17 +77,20 @@ internal sealed class ElectionService(LeaseQueue queue, LeaderObserver observer,
 
     private static LeaderKey RequireLeaderKey(LeaderKey? leader) => leader ?? throw new EtcdException(QueueErrors.MissingLeaderKey);
 
-    private async ValueTask<ResponseHeader> WaitForLeadershipAsync(ByteString prefix, Candidate candidate, long lease, ByteString value, CallContext context)
+    private async ValueTask<ResponseHeader> WaitForLeadershipAsync(Candidate candidate, long lease, ByteString value, CallContext context)
     {
         try
         {
             if (candidate.Value != value)
             {
-                await ProclaimAsync(candidate.Key, candidate.Revision, lease, value, context);
+                // An abandoned call must not replace the value of a later one. Once the write has begun, the cleanup needs its revision.
+                context.Cancellation.ThrowIfCancellationRequested();
+                ResponseHeader written = await ProclaimAsync(candidate.Key, candidate.Revision, lease, value, LeaseQueue.WithoutCancellation(context));
+                candidate = candidate with { WrittenRevision = written.Revision };
             }
 
             // A client that already leads must not lose its leadership by campaigning again.
-            if (candidate.IsFirst || await queue.WaitForTurnAsync(prefix, candidate, context))
+            if (candidate.IsFirst || await queue.WaitForTurnAsync(candidate, context))
             {
                 return candidate.Header;
             }

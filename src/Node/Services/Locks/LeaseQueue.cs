@@ -33,24 +33,27 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
     }
 
     /// <summary>
-    /// Puts the caller's key unless it exists. Ignores the caller's cancellation until the result is known, because otherwise the key could stay in the queue
-    /// unnoticed. The proposal has a timeout.
+    /// Creates the caller's key. If it exists, writes it again unchanged, so that the cleanup of an earlier call keeps it (<see cref="CleanupRules"/>).
+    /// Ignores the caller's cancellation until the result is known, because otherwise the key could stay in the queue unnoticed. The proposal has a
+    /// timeout. A call that reaches it deletes nothing, since it cannot tell its own write from that of another call.
     /// </summary>
     public async ValueTask<Candidate> EnterAsync(ByteString prefix, long lease, ByteString value, CallContext context)
     {
         ByteString key = Concat(prefix, QueueKey.Hex(lease));
         var headRequest = new RequestOp { RequestRange = HeadRequest(prefix) };
+        var rewrite = new PutRequest { Key = key, IgnoreValue = true, IgnoreLease = true, PrevKv = true };
         var txn = new TxnRequest
         {
             Compare = { CreatedAt(key, 0) },
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = value, Lease = lease } }, headRequest },
-            Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } }, headRequest },
+            Failure = { new RequestOp { RequestPut = rewrite }, headRequest },
         };
         TxnResponse response = await kv.TxnAsync(txn, WithoutCancellation(context));
         bool isFirst = response.Responses[1].ResponseRange.Kvs[0].Key == key;
+        long written = response.Header.Revision;
         if (response.Succeeded)
         {
-            var candidate = new Candidate(key, response.Header.Revision, value, isFirst, response.Header);
+            var candidate = new Candidate(prefix, key, KeySource.Created, written, written, value, isFirst, response.Header);
             if (context.Cancellation.IsCancellationRequested)
             {
                 await LeaveAsync(candidate, context);
@@ -60,21 +63,21 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
             return candidate;
         }
 
-        KeyValue existing = response.Responses[0].ResponseRange.Kvs[0];
-        return new Candidate(key, existing.CreateRevision, existing.Value, isFirst, response.Header);
+        KeyValue existing = response.Responses[0].ResponsePut.PrevKv;
+        return new Candidate(prefix, key, KeySource.Found, existing.CreateRevision, written, existing.Value, isFirst, response.Header);
     }
 
     /// <summary>
     /// Waits until the candidate is at the head. False if the candidate's key no longer exists, because its lease expired or a client deleted the key.
     /// </summary>
-    public async ValueTask<bool> WaitForTurnAsync(ByteString prefix, Candidate candidate, CallContext context)
+    public async ValueTask<bool> WaitForTurnAsync(Candidate candidate, CallContext context)
     {
         while (true)
         {
             var requestAhead = new RangeRequest
             {
-                Key = prefix,
-                RangeEnd = EndOf(prefix),
+                Key = candidate.Prefix,
+                RangeEnd = EndOf(candidate.Prefix),
                 MaxCreateRevision = candidate.Revision - 1,
                 SortTarget = RangeRequest.Types.SortTarget.Create,
                 SortOrder = RangeRequest.Types.SortOrder.Descend,
@@ -93,12 +96,12 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
         }
     }
 
-    /// <summary>Deletes the candidate's key, unless the key was deleted and created again. Ignores the caller's cancellation.</summary>
+    /// <summary>Deletes the candidate's key, unless another call may hold it. Ignores the caller's cancellation.</summary>
     public async ValueTask LeaveAsync(Candidate candidate, CallContext context)
     {
         try
         {
-            await DeleteAsync(candidate.Key, candidate.Revision, WithoutCancellation(context));
+            await kv.TxnAsync(CleanupRules.CleanupOf(candidate), WithoutCancellation(context));
         }
         catch (EtcdException refusal) when (refusal.Error.Code == StatusCode.ResourceExhausted)
         {
@@ -126,6 +129,15 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
         CreateRevision = revision,
     };
 
+    public static CallContext WithoutCancellation(CallContext context) => new()
+    {
+        Token = context.Token,
+        CertificateUser = context.CertificateUser,
+        RequireLeader = context.RequireLeader,
+        Peer = context.Peer,
+        Origin = context.Origin,
+    };
+
     private static RangeRequest HeadRequest(ByteString prefix) => new()
     {
         Key = prefix,
@@ -133,15 +145,6 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
         SortTarget = RangeRequest.Types.SortTarget.Create,
         SortOrder = RangeRequest.Types.SortOrder.Ascend,
         Limit = 1,
-    };
-
-    private static CallContext WithoutCancellation(CallContext context) => new()
-    {
-        Token = context.Token,
-        CertificateUser = context.CertificateUser,
-        RequireLeader = context.RequireLeader,
-        Peer = context.Peer,
-        Origin = context.Origin,
     };
 
     /// <summary>
@@ -186,11 +189,13 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
 /// <summary>A key in the queue of a lock or an election.</summary>
 /// <param name="Key">Name of the queue, a slash, and the lease in hexadecimal.</param>
 /// <param name="Revision">Create revision of the key. It gives the place in the queue, and differs if the key is deleted and created again.</param>
+/// <param name="WrittenRevision">Revision of this call's last write to the key.</param>
 /// <param name="IsFirst">
 /// Whether the key was at the head when it was created or found. It can be found, because a client may request a lock that it already holds.
 /// </param>
 /// <param name="Header">Header of the response that created or found the key.</param>
-internal sealed record Candidate(ByteString Key, long Revision, ByteString Value, bool IsFirst, ResponseHeader Header);
+internal sealed record Candidate(
+    ByteString Prefix, ByteString Key, KeySource Source, long Revision, long WrittenRevision, ByteString Value, bool IsFirst, ResponseHeader Header);
 
 /// <summary>Watches keys or ranges. Dispose to end the watches.</summary>
 internal sealed class KeyEvents(IWatchService watches, CallContext context) : IAsyncDisposable

@@ -13,11 +13,10 @@ internal sealed class LockService(LeaseQueue queue, IKeyValueService kv) : ILock
         try
         {
             long lease = await queue.GetOrGrantLeaseAsync(request.Lease, context);
-            ByteString prefix = LeaseQueue.PrefixOf(request.Name);
-            Candidate candidate = await queue.EnterAsync(prefix, lease, ByteString.Empty, context);
+            Candidate candidate = await queue.EnterAsync(LeaseQueue.PrefixOf(request.Name), lease, ByteString.Empty, context);
             return candidate.IsFirst
                 ? new LockResponse { Header = candidate.Header, Key = candidate.Key }
-                : await WaitForLockAsync(prefix, candidate, context);
+                : await WaitForLockAsync(candidate, context);
         }
         catch (EtcdException error)
         {
@@ -38,14 +37,14 @@ internal sealed class LockService(LeaseQueue queue, IKeyValueService kv) : ILock
         }
     }
 
-    private async ValueTask<LockResponse> WaitForLockAsync(ByteString prefix, Candidate candidate, CallContext context)
+    private async ValueTask<LockResponse> WaitForLockAsync(Candidate candidate, CallContext context)
     {
         try
         {
-            if (await queue.WaitForTurnAsync(prefix, candidate, context))
+            if (await queue.WaitForTurnAsync(candidate, context))
             {
                 // Read the header now, so that its revision includes all writes of the previous holder.
-                return new LockResponse { Header = (await queue.ReadHeadAsync(prefix, context)).Header, Key = candidate.Key };
+                return new LockResponse { Header = (await queue.ReadHeadAsync(candidate.Prefix, context)).Header, Key = candidate.Key };
             }
         }
         catch

@@ -22,8 +22,8 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
     private CancellationTokenSource _leaderLost = new();
 
     /// <summary>
-    /// Whether a stalled member sends this watch away. The wait for a lock stays: its end would queue the deletion of a key, with which
-    /// the client may hold the lock by the time that the disk answers.
+    /// Whether a stalled member sends this watch away. The wait for a lock stays: its end would queue the deletion of its key, which
+    /// costs the client its place, or even the lock if it has repeated the call at a member of an earlier release.
     /// </summary>
     public static bool CanMove(CallContext caller) => caller is { AcceptsLocalState: false, IsInternal: false };
 

@@ -1,0 +1,110 @@
+using Google.Protobuf;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Services;
+
+/// <summary>What Lock and Campaign calls write, and which keys their cancellation deletes. The simulation mixes their steps at random.</summary>
+public sealed class QueueCleanupTests : IAsyncLifetime
+{
+    private const long Holder = 1;
+    private const long Waiter = 2;
+
+    private static readonly ByteString Name = AuthNode.Bytes("q");
+    private static readonly CancellationToken Cancelled = new(canceled: true);
+
+    private AuthNode _node = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _node = await AuthNode.StartAsync();
+        await _node.Leases.GrantAsync(new LeaseGrantRequest { ID = Holder, TTL = 600 }, CallContext.None);
+        await _node.Leases.GrantAsync(new LeaseGrantRequest { ID = Waiter, TTL = 600 }, CallContext.None);
+    }
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Fact]
+    public async Task Only_a_repeated_call_adds_a_revision_and_it_keeps_value_lease_and_place()
+    {
+        await CampaignAsync(Holder, "a", CancellationToken.None);
+        KeyValue created = (await ReadAsync(Holder))!;
+        Assert.Equal((2, 2, 2), (created.CreateRevision, created.ModRevision, Revision));
+
+        await LockAsync(Holder, CancellationToken.None);
+
+        KeyValue found = (await ReadAsync(Holder))!;
+        Assert.Equal((2, 3, 3), (found.CreateRevision, found.ModRevision, Revision));
+        Assert.Equal(("a", Holder), (found.Value.ToStringUtf8(), found.Lease));
+    }
+
+    [Fact]
+    public async Task A_single_cancelled_call_leaves_the_head_of_the_queue()
+    {
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => LockAsync(Holder, Cancelled));
+
+        Assert.Null(await ReadAsync(Holder));
+        Assert.Equal(3, Revision);
+    }
+
+    [Fact]
+    public async Task A_repeated_call_keeps_waiting_when_the_first_one_is_cancelled()
+    {
+        LockResponse held = await LockAsync(Holder, CancellationToken.None);
+        using var end = new CancellationTokenSource();
+        Task first = LockAsync(Waiter, end.Token);
+        await Patience.UntilAsync(() => Revision == 3);
+        Task repeated = LockAsync(Waiter, CancellationToken.None);
+        await Patience.UntilAsync(() => Revision == 4);
+
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        await _node.Get<ILockService>().UnlockAsync(new UnlockRequest { Key = held.Key }, CallContext.None);
+
+        await repeated;
+        Assert.Equal(3, (await ReadAsync(Waiter))?.CreateRevision);
+    }
+
+    [Fact]
+    public async Task A_waiting_campaign_that_has_changed_its_value_leaves()
+    {
+        await CampaignAsync(Holder, "a", CancellationToken.None);
+        await _node.Keys.PutAsync(new PutRequest { Key = KeyOf(Waiter), Value = AuthNode.Bytes("old"), Lease = Waiter }, CallContext.None);
+        using var end = new CancellationTokenSource();
+        Task campaign = CampaignAsync(Waiter, "new", end.Token);
+        await Patience.UntilAsync(() => Revision == 5);
+        Assert.Equal("new", (await ReadAsync(Waiter))?.Value.ToStringUtf8());
+
+        await end.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => campaign);
+        Assert.Null(await ReadAsync(Waiter));
+    }
+
+    [Fact]
+    public async Task An_abandoned_campaign_that_arrives_last_keeps_the_leader_and_its_value()
+    {
+        await CampaignAsync(Holder, "new", CancellationToken.None);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => CampaignAsync(Holder, "old", Cancelled));
+
+        Assert.Equal("new", (await ReadAsync(Holder))?.Value.ToStringUtf8());
+    }
+
+    private long Revision => _node.Runtime.State.Machine.Kv.CurrentRevision;
+
+    private static ByteString KeyOf(long lease) => AuthNode.Bytes($"q/{lease}");
+
+    private async Task<KeyValue?> ReadAsync(long lease) =>
+        (await _node.Keys.RangeAsync(new RangeRequest { Key = KeyOf(lease) }, CallContext.None)).Kvs.SingleOrDefault();
+
+    private Task<LockResponse> LockAsync(long lease, CancellationToken cancellation) => _node.Get<ILockService>()
+        .LockAsync(new LockRequest { Name = Name, Lease = lease }, new CallContext { Cancellation = cancellation })
+        .AsTask().Soon();
+
+    private Task<CampaignResponse> CampaignAsync(long lease, string value, CancellationToken cancellation) => _node.Get<IElectionService>()
+        .CampaignAsync(new CampaignRequest { Name = Name, Lease = lease, Value = AuthNode.Bytes(value) }, new CallContext { Cancellation = cancellation })
+        .AsTask().Soon();
+}
