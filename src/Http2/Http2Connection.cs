@@ -491,10 +491,11 @@ internal sealed class Http2Connection
 
         _output.Abort(stream);
         RestoreWindow(stream.RequestBody.TakeUnexamined());
-        stream.RequestBody.End(new IOException("the request was aborted"));
 
-        // Cancellation callbacks run on the thread pool, so that they do not delay the connection's reader.
+        // The token comes first, so that a handler which the body's end wakes sees it. Its callbacks run on the thread pool, so that they
+        // do not delay the connection's reader.
         stream.Context.Abort();
+        stream.RequestBody.End(new IOException("the request was aborted"));
         return true;
     }
 

@@ -8,7 +8,7 @@ namespace WebEtcd.Http2;
 /// The body of a request. The connection adds data, and the handler reads it. The stream's flow-control window limits the unread bytes. An empty body holds no
 /// memory.
 /// </summary>
-internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTaskSource<ReadResult>
+internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTaskSource<ReadResult>, IValueTaskSource
 {
     private const int MinBufferBytes = 512;
 
@@ -24,6 +24,9 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
     private int _reportedBytes;
     private bool _isReading;
     private bool _hasPendingRead;
+
+    /// <summary>Whether the pending read is a call of <see cref="WaitAsync"/>.</summary>
+    private bool _isOnlyWaiting;
     private bool _isEnded;
     private bool _isCanceled;
     private bool _isReaderDone;
@@ -119,17 +122,29 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
                 return new ValueTask<ReadResult>(StartReadNeedsLock());
             }
 
-            _pendingRead.Reset();
-            _hasPendingRead = true;
+            BeginWaitNeedsLock(isOnlyWaiting: false);
         }
 
-        var task = new ValueTask<ReadResult>(this, _pendingRead.Version);
-        if (cancellationToken.CanBeCanceled)
+        return new ValueTask<ReadResult>(this, Register(cancellationToken));
+    }
+
+    /// <summary>
+    /// Waits until a read would not wait, or until the token is cancelled. Never throws, so the handler can look for an abort without the
+    /// cost of an exception.
+    /// </summary>
+    public ValueTask WaitAsync(CancellationToken cancellation)
+    {
+        lock (_gate)
         {
-            _cancellation = cancellationToken.UnsafeRegister(static (state, token) => ((RequestBody)state!).CancelWait(new OperationCanceledException(token)), this);
+            if (IsReadyNeedsLock())
+            {
+                return ValueTask.CompletedTask;
+            }
+
+            BeginWaitNeedsLock(isOnlyWaiting: true);
         }
 
-        return task;
+        return new ValueTask(this, Register(cancellation));
     }
 
     public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
@@ -190,12 +205,28 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
         return result;
     }
 
-    ValueTaskSourceStatus IValueTaskSource<ReadResult>.GetStatus(short token) => _pendingRead.GetStatus(token);
+    void IValueTaskSource.GetResult(short token) => ((IValueTaskSource<ReadResult>)this).GetResult(token);
 
-    void IValueTaskSource<ReadResult>.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+    public ValueTaskSourceStatus GetStatus(short token) => _pendingRead.GetStatus(token);
+
+    public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _pendingRead.OnCompleted(continuation, state, token, flags);
 
     private bool IsReadyNeedsLock() => _end - _start > _examinedBytes || _isEnded || _isCanceled;
+
+    private void BeginWaitNeedsLock(bool isOnlyWaiting)
+    {
+        _pendingRead.Reset();
+        _hasPendingRead = true;
+        _isOnlyWaiting = isOnlyWaiting;
+    }
+
+    /// <summary>Lets the token end the pending read, and returns the version of that read.</summary>
+    private short Register(CancellationToken cancellation)
+    {
+        _cancellation = cancellation.UnsafeRegister(static (state, token) => ((RequestBody)state!).CancelWait(token), this);
+        return _pendingRead.Version;
+    }
 
     private ReadResult StartReadNeedsLock()
     {
@@ -219,7 +250,11 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
         }
 
         _hasPendingRead = false;
-        if (_failure is { } failure)
+        if (_isOnlyWaiting)
+        {
+            _pendingRead.SetResult(default);
+        }
+        else if (_failure is { } failure)
         {
             _pendingRead.SetException(new IOException(failure.Message, failure));
         }
@@ -229,14 +264,23 @@ internal sealed class RequestBody(Action<int> onExamined) : PipeReader, IValueTa
         }
     }
 
-    private void CancelWait(Exception reason)
+    private void CancelWait(CancellationToken token)
     {
         lock (_gate)
         {
-            if (_hasPendingRead)
+            if (!_hasPendingRead)
             {
-                _hasPendingRead = false;
-                _pendingRead.SetException(reason);
+                return;
+            }
+
+            _hasPendingRead = false;
+            if (_isOnlyWaiting)
+            {
+                _pendingRead.SetResult(default);
+            }
+            else
+            {
+                _pendingRead.SetException(new OperationCanceledException(token));
             }
         }
     }

@@ -19,6 +19,7 @@ internal sealed class ListeningNode : IAsyncDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("webetcd-listening-").FullName;
     private readonly WebApplication _app;
+    private Task? _stop;
 
     private ListeningNode(Action<IServiceCollection>? replace)
     {
@@ -68,9 +69,15 @@ internal sealed class ListeningNode : IAsyncDisposable
         return node;
     }
 
+    public T Get<T>()
+        where T : notnull => _app.Services.GetRequiredService<T>();
+
+    /// <summary>Begins to stop the host. May be called again.</summary>
+    public Task StopAsync() => _stop ??= _app.StopAsync();
+
     public async ValueTask DisposeAsync()
     {
-        await _app.StopAsync().Soon();
+        await StopAsync().Soon();
         await Task.Run(_app.Services.GetRequiredService<NodeRuntime>().Dispose).Soon();
         await _app.DisposeAsync();
         Directory.Delete(_directory, recursive: true);

@@ -141,11 +141,20 @@ internal sealed class GrpcCall : IDisposable
         return message;
     }
 
-    /// <summary>Reads the next message of a stream; returns null after the last message.</summary>
+    /// <summary>
+    /// Reads the next message of a stream. Returns null after the last message, and if <see cref="IsClientGone"/> between two messages: most
+    /// streams end in that way, and an exception would cost more than all their work.
+    /// </summary>
     public async ValueTask<T?> ReadAsync<T>(MessageParser<T> parser, CancellationToken cancellation)
         where T : class, IMessage<T>
     {
-        T? message = await _reader.ReadAsync(parser, cancellation);
+        _reader.Release();
+        if (_http.Request.BodyReader is RequestBody body)
+        {
+            await body.WaitAsync(cancellation);
+        }
+
+        T? message = IsClientGone ? null : await _reader.ReadAsync(parser, cancellation);
         if (message is not null)
         {
             _method.Statistics.OnReceived(_reader.LastMessageBytes);

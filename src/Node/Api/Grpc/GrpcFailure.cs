@@ -7,7 +7,7 @@ namespace WebEtcd.Node.Api.Grpc;
 /// <summary>Converts exceptions to gRPC statuses.</summary>
 internal static class GrpcFailure
 {
-    private static readonly EtcdError Canceled = new(StatusCode.Canceled, "context canceled");
+    public static readonly EtcdError Canceled = new(StatusCode.Canceled, "context canceled");
     private static readonly EtcdError Unexpected = new(StatusCode.Unknown, "etcdserver: unexpected failure, see the log of the server");
 
     /// <summary>Returns the error for the client, and logs unexpected exceptions.</summary>

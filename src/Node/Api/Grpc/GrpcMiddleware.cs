@@ -120,6 +120,9 @@ internal sealed class GrpcMiddleware(
         {
             await LeaderRequirement.CheckAsync(call.Context, Node);
             await method.HandleAsync(call);
+
+            // The handler of such a stream returns without an exception when its client cancels.
+            failure = method.Kind == GrpcMethodKind.DuplexStream && call.IsClientGone ? GrpcFailure.Canceled : null;
         }
         catch (Exception e)
         {
@@ -154,11 +157,16 @@ internal sealed class GrpcMiddleware(
     }
 
     /// <summary>Responds to a request that is not gRPC: reads the whole body first, as HTTP servers do, and then sends a readable text.</summary>
-    private static async Task RefuseNonGrpcAsync(HttpContext http, EtcdError error)
+    private async Task RefuseNonGrpcAsync(HttpContext http, EtcdError error)
     {
+        using var reading = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, stopping);
         try
         {
-            await http.Request.BodyReader.CopyToAsync(Stream.Null, http.RequestAborted);
+            await http.Request.BodyReader.CopyToAsync(Stream.Null, reading.Token);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // The body of a stream may never end, and must not hold up the stop.
         }
         catch (Exception bodyError) when (bodyError is IOException or OperationCanceledException)
         {

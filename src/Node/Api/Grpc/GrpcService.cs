@@ -104,7 +104,7 @@ internal sealed class DuplexStream<TRequest, TResponse>(GrpcCall call, MessagePa
 {
     public GrpcCall Call => call;
 
-    /// <summary>Reads the client's next message; returns null when the client has ended its side of the stream.</summary>
+    /// <summary>Reads the client's next message; returns null when the client has ended its side of the stream, or has cancelled it.</summary>
     public ValueTask<TRequest?> ReadAsync(CancellationToken cancellation) => call.ReadAsync(parser, cancellation);
 
     /// <summary>Appends a message without sending it yet.</summary>

@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
@@ -64,7 +65,7 @@ internal static class WatchBinding
     private static async Task WriteAsync(IWatchSession session, GrpcCall call, CancellationToken cancellation)
     {
         ChannelReader<WatchResponse> responses = session.Responses;
-        while (await responses.WaitToReadAsync(cancellation))
+        while (await new FalseIfCanceled(responses.WaitToReadAsync(cancellation)))
         {
             int bytes = WriteSmall(responses, call, out WatchResponse? large);
             if (bytes > 0)
@@ -80,6 +81,12 @@ internal static class WatchBinding
                 // The variable lives on while the stream is idle.
                 large = null;
             }
+        }
+
+        if (!call.IsClientGone)
+        {
+            // The status must name the deadline or the stop.
+            cancellation.ThrowIfCancellationRequested();
         }
     }
 
@@ -134,5 +141,19 @@ internal static class WatchBinding
         long bytes = WholeResponses.CopiesAsProtobuf * response.PayloadBytes;
         await call.Buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
         await call.SendAsync(response, bytes, Http2Error.RefusedStream, cancellation);
+    }
+
+    /// <summary>Awaits a task, and returns false instead of throwing if it was cancelled. Most watch streams end by a cancellation.</summary>
+    private readonly struct FalseIfCanceled(ValueTask<bool> task) : ICriticalNotifyCompletion
+    {
+        public bool IsCompleted => task.IsCompleted;
+
+        public FalseIfCanceled GetAwaiter() => this;
+
+        public bool GetResult() => !task.IsCanceled && task.Result;
+
+        public void OnCompleted(Action continuation) => task.GetAwaiter().OnCompleted(continuation);
+
+        public void UnsafeOnCompleted(Action continuation) => task.GetAwaiter().UnsafeOnCompleted(continuation);
     }
 }
