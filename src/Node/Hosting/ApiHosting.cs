@@ -53,6 +53,7 @@ internal static class ApiHosting
     public static WebApplication MapApis(
         this WebApplication app, ProxyOptions proxies, Action<LazyPipeline> mapOtherRoutes, Action<WebApplication>? restrictPorts = null)
     {
+        app.UseUnreadBodyLimit();
         app.UseLagHeader();
         app.UseGrpcApi();
         app.Use(next => new ProxyMiddleware(next, proxies.Trusted, proxies.BasePath).InvokeAsync);
