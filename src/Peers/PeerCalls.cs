@@ -79,6 +79,9 @@ internal enum PeerMethod : byte
     /// <summary>Starts, reads or ends the member's recording for the trace of a request.</summary>
     Trace = 17,
 
+    /// <summary>Returns whether the leader of two voters hands over before it is removed.</summary>
+    RemovalHandover = 18,
+
     /// <summary>Returns a page of the leader's leases, in the order of their time left.</summary>
     ListLeases = 60,
 

@@ -25,6 +25,23 @@ public sealed class SyncLatencyTests
     }
 
     [Fact]
+    public void The_latest_sync_is_the_last_one_or_a_running_one_that_takes_longer()
+    {
+        Assert.Equal(TimeSpan.Zero, _latency.Latest);
+        Sync(1000, 1);
+        Sync(1, 600);
+        _latency.Begin();
+        Assert.Equal(600, _latency.Latest.TotalMilliseconds);
+
+        _time.Advance(TimeSpan.FromMilliseconds(900));
+        Assert.Equal(900, _latency.Latest.TotalMilliseconds);
+
+        _latency.End();
+        Sync(1, 2);
+        Assert.Equal(2, _latency.Latest.TotalMilliseconds);
+    }
+
+    [Fact]
     public void A_very_slow_disk_still_has_five_syncs_to_judge_by()
     {
         Sync(1000, 1);

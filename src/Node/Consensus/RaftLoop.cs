@@ -21,6 +21,7 @@ internal sealed class RaftLoop
     private readonly Divergence _divergence;
     private readonly TermMarks _marks;
     private readonly Resignation _resignation;
+    private readonly LeaderRemoval _removal;
     private readonly LeaseDecisions _leaseDecisions;
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
@@ -42,6 +43,7 @@ internal sealed class RaftLoop
         Divergence divergence,
         TermMarks marks,
         Resignation resignation,
+        LeaderRemoval removal,
         MonotonicClock clock,
         long tickMs,
         Action<long> onTick)
@@ -49,6 +51,7 @@ internal sealed class RaftLoop
         _divergence = divergence;
         _marks = marks;
         _resignation = resignation;
+        _removal = removal;
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
         _leaseDecisions = leaseDecisions;
@@ -170,9 +173,9 @@ internal sealed class RaftLoop
 
         if (message.Type == MessageType.Propose && _node.SoftState.Role == RaftRole.Leader)
         {
-            if (LeaderRemoval.FindSuccessor(message, _node) is { } successor)
+            if (_removal.FindSuccessor(message, _node) is { } successor)
             {
-                // The sender is of an earlier release, or has not applied the last change. It repeats its proposal in the next term.
+                // The sender has not asked for a handover, or the disk has recovered since. It repeats its proposal in the next term.
                 _node.TransferLeader(successor);
                 return;
             }
@@ -280,7 +283,7 @@ internal sealed class RaftLoop
                 // Raft would replace the change with an empty entry, and the caller would never get a response.
                 _waitingProposals.Add([proposal], EtcdErrors.Timeout);
             }
-            else if (LeaderRemoval.FindSuccessor(change, leader, _node.Membership.Voters) is not null)
+            else if (_removal.FindSuccessor(change, _node) is not null)
             {
                 _processor.Reject(proposal, LeaderRemoval.NeedsHandover);
             }

@@ -72,6 +72,8 @@ internal sealed class NodeRuntime : IDisposable
 
     public required NodeIdentity Identity { get; init; }
 
+    public required KnownMemberNames MemberNames { get; init; }
+
     public required StateParts State { get; init; }
 
     public required ConsensusParts Consensus { get; init; }
@@ -387,8 +389,10 @@ internal sealed class NodeRuntime : IDisposable
         }
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
+        var removal = new LeaderRemoval(storage, options.Raft);
+        peerCalls.Add(PeerMethod.RemovalHandover, (_, _) => Task.FromResult(removal.Answer()));
         var loop = new RaftLoop(
-            raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation,
+            raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation, removal,
             clock, options.Raft.HeartbeatIntervalMs, OnTick);
         var driver = new RaftDriver(
             loop, writer, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
@@ -399,6 +403,7 @@ internal sealed class NodeRuntime : IDisposable
         return self.Bind(new NodeRuntime(bindings, hooks)
         {
             Identity = identity,
+            MemberNames = memberNames,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
             Consensus = new ConsensusParts(
                 state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation),

@@ -142,6 +142,12 @@ internal sealed partial class ClusterService(
         ValueTask<MemberRemoveResponse> ProposeAsync() =>
             ChangeAsync<MemberRemoveResponse>(change, ConfChangeType.RemoveNode, static response => response.Header, context);
 
+        // The leader also hands over for a forwarded removal, but could not report that the handover has failed.
+        if (id == state.LeaderId && !leader.IsLeader && stateMachine.Membership.Members.Count(member => !member.IsLearner) == 2)
+        {
+            await HandOverFromAsync(id, context.Cancellation);
+        }
+
         try
         {
             return await ProposeAsync();
@@ -158,6 +164,11 @@ internal sealed partial class ClusterService(
         MemberRecord? successor = stateMachine.Membership.Members.FirstOrDefault(member => !member.IsLearner && member.Id != leaderId);
         try
         {
+            if (leaderId != headers.MemberId && !await transfer.DoesLeaderHandOverAsync(leaderId, cancellation))
+            {
+                return;
+            }
+
             await transfer.MoveAsync(successor?.Id ?? 0, forwards: true, cancellation);
 
             // Until it has applied the first entry of its term, the successor replaces a forwarded change by an empty entry.

@@ -119,6 +119,9 @@ public sealed class NodeStorage : IDisposable
     /// <summary>The calls to the disks of the data and the log that have not returned.</summary>
     public OpenWaits DiskWaits { get; }
 
+    /// <summary>The duration of the log's last sync, or of its running one if that is longer. It never waits for the disk.</summary>
+    public TimeSpan LatestSync => _log.Latency.Latest;
+
     /// <summary>For other files in the data directory. Their calls count in <see cref="DiskWaits"/>, but their failures do not stop the node.</summary>
     public IDisk UnlatchedDisk { get; }
 

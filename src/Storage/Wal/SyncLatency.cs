@@ -28,6 +28,20 @@ internal sealed class SyncLatency(IStorageObserver observer, TimeSpan slowThresh
 
     public TimeSpan Median => View().Quantiles.P50;
 
+    /// <summary>The duration of the last sync, or of the running one if that has already lasted longer. Zero before the first sync.</summary>
+    internal TimeSpan Latest
+    {
+        get
+        {
+            lock (_gate)
+            {
+                TimeSpan last = _count > 0 ? _durations[(_count - 1) % MaxSamples] : TimeSpan.Zero;
+                TimeSpan running = _currentSyncStart is { } startedAt ? time.GetElapsedTime(startedAt) : TimeSpan.Zero;
+                return running > last ? running : last;
+            }
+        }
+    }
+
     internal void Written(TimeSpan took) => observer.Written(took);
 
     internal void Begin()

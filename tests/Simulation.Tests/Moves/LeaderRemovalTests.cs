@@ -61,6 +61,46 @@ public sealed class LeaderRemovalTests
         ExpectAlone(world, survivor: 2);
     }
 
+    [Theory]
+    [InlineData(1, 550)]
+    [InlineData(2, 550)]
+    [InlineData(1, 2200)]
+    [InlineData(2, 2200)]
+    public void A_leader_with_a_slow_disk_commits_its_removal_without_a_transfer(ulong asked, int syncMs)
+    {
+        // The disk has only just become slow, so the median of its syncs is still low.
+        MoveWorld world = Loaded(voters: 2, new Fault(FaultKind.SlowDisk, Host: 1, From: MovePlan.CalmEnd - 3, Until: 600, syncMs));
+        MemberLife leader = world.Leader!;
+        ulong term = leader.Raft.HardState.Term;
+
+        Task<MemberRemoveResponse> removal = Remove(world, asked, removed: 1);
+
+        Assert.Null(removal.Exception);
+        world.RunUntil(() => !world.Members[1].IsUp);
+        Assert.Equal(term, leader.Raft.HardState.Term);
+        ExpectAlone(world, survivor: 2);
+    }
+
+    [Theory]
+    [InlineData(1, 1, 400)]
+    [InlineData(2, 1, 400)]
+    [InlineData(1, 2, 550)]
+    [InlineData(2, 2, 550)]
+    public void A_leader_whose_own_disk_can_finish_an_election_hands_over(ulong asked, ulong slow, int syncMs)
+    {
+        MoveWorld world = Loaded(voters: 2, new Fault(FaultKind.SlowDisk, slow, From: MovePlan.CalmEnd - 3, Until: 600, syncMs));
+        MemberLife successor = world.Members[2].Life!;
+
+        // A slow successor may need several attempts to catch up in time.
+        for (int attempt = 0; attempt < 5 && !successor.IsLeader; attempt++)
+        {
+            Remove(world, asked, removed: 1);
+        }
+
+        Assert.True(successor.IsLeader);
+        Assert.Equal(successor.Raft.HardState.Term, successor.Runtime.Consensus.State.TransferTerm);
+    }
+
     [Fact]
     public void A_removal_that_an_earlier_release_forwards_starts_a_transfer_and_is_repeated_in_the_next_term()
     {
@@ -106,7 +146,7 @@ public sealed class LeaderRemovalTests
         return world;
     }
 
-    /// <summary>Returns the call when it has ended.</summary>
+    /// <summary>Returns the call when it has ended. A simulated member that waits for a sync of over a second ends before it answers.</summary>
     private static Task<MemberRemoveResponse> Remove(MoveWorld world, ulong asked, ulong removed)
     {
         MemberLife life = world.Members[asked].Life!;
@@ -121,11 +161,15 @@ public sealed class LeaderRemovalTests
             life.Services.Callers, node.Clock, node.Meters, options, NullLogger<ClusterService>.Instance);
         Task<MemberRemoveResponse>? call = null;
         life.Enter(() => life.Threads.Run(() => call = service.MemberRemoveAsync(new MemberRemoveRequest { ID = removed }, CallContext.None).AsTask()));
-        world.RunUntil(() => call is { IsCompleted: true });
+        world.RunUntil(() => call is { IsCompleted: true } || life.IsOver);
         return call!;
     }
 
-    private static MemberRemoveResponse ResultOf(Task<MemberRemoveResponse> ended) => ended.GetAwaiter().GetResult();
+    private static MemberRemoveResponse ResultOf(Task<MemberRemoveResponse> ended)
+    {
+        Assert.True(ended.IsCompleted);
+        return ended.GetAwaiter().GetResult();
+    }
 
     private static void ExpectAlone(MoveWorld world, ulong survivor)
     {
