@@ -153,6 +153,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             UnsyncedEntries = state.TryGetProperty("unsyncedEntries", out JsonElement unsynced) ? unsynced.GetUInt64() : 0,
             Damage = state.TryGetProperty("damage", out JsonElement damage) ? damage.GetString() : null,
             LogDirectory = state.GetProperty("walDirectory").ToString(),
+            AdvertisedPeerUrls = [.. ItemsOf(state, "advertisedPeerUrls").Select(url => url.ToString())],
         };
     }
 

@@ -216,8 +216,10 @@ internal static class PlanText
             lines.Add($"Follow the rest of this plan only if the data of {names} is permanently lost.");
         }
 
+        lines.AddRange(MovedDataText.DescribeMoves(plan));
         lines.AddRange(plan.Kind == PlanKind.Choice ? DescribeChoice(plan) : [DescribeStep(plan)]);
         lines.AddRange(DescribeDamage(plan));
+        lines.AddRange(MovedDataText.WarnOfRecordedUrls(plan));
         lines.AddRange(AskToUnset(plan.Options.SelectMany(option => option.Steps), plan.Facts.EtcdctlFlags, readVariable));
         foreach (RecoveryOption option in plan.Options)
         {
@@ -226,6 +228,7 @@ internal static class PlanText
                 lines.Add($"To keep the timeline of {HoldersOf(option.Kept, plan.Facts)}:");
             }
 
+            lines.AddRange(MovedDataText.WarnOfUnasked(option).Select(line => plan.Kind == PlanKind.Choice ? $"  {line}" : line));
             lines.AddRange(option.Steps.Select((step, place) => $"  {place + 1}. {step}"));
             if (plan.Kind == PlanKind.Choice && option.Steps.Count == 0)
             {

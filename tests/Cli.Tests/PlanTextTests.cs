@@ -85,6 +85,42 @@ public sealed class PlanTextTests
         Assert.Equal(serves, lines.Contains("    The cluster serves now: n2 has a leader."));
     }
 
+    [Theory]
+    [InlineData(CopyKind.Directory, true)]
+    [InlineData(CopyKind.Member, false)]
+    public void The_URL_of_a_member_that_does_not_run_is_only_the_last_known_one(CopyKind kind, bool isDoubted)
+    {
+        DataCopy diverged = Member(2, state => state with { HasStopped = true }) with { Kind = kind };
+
+        string screen = Print([Member(1, state => state), diverged with { Summary = new CopySummary(1, 0, 0, Term: 1, LastIndex: 3) }]);
+
+        Assert.Contains("member add n2", screen, StringComparison.Ordinal);
+        Assert.Equal(isDoubted, screen.Contains("The steps use the last known peer URLs of n2.", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Members_at_new_addresses_are_first_told_to_get_their_old_ones_back()
+    {
+        DataCopy moved = Member(2, state => state with { AdvertisedPeerUrls = ["http://new:2380"], Joins = false });
+
+        Assert.Contains(
+            "n2 advertises http://new:2380, but its cluster has recorded http://n2:2380.",
+            Print([Member(1, state => state), moved]),
+            StringComparison.Ordinal);
+        Assert.DoesNotContain("advertises", Print([moved]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_plan_says_to_which_member_it_has_assigned_a_foreign_directory()
+    {
+        DataCopy directory = Member(1, state => state with { Members = [Row(1) with { Name = "a1" }] }) with { Kind = CopyKind.Directory };
+
+        string screen = Print([directory with { State = directory.State.WithMembers([Row(1)]) with { IsMisplaced = true } }]);
+
+        Assert.Contains(
+            "/data has the data of a1 (http://n1:2380), a member of another cluster. This plan assumes that n1", screen, StringComparison.Ordinal);
+    }
+
     private static DataCopy Damaged(ulong id) => Member(id, state => state with { Damage = Damage });
 
     private static DataCopy Member(ulong id, Func<MemberState, MemberState> change) =>

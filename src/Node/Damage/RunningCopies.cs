@@ -67,6 +67,7 @@ internal sealed class RunningCopies(
             UnsyncedEntries = consensus.UnsyncedEntries,
             Damage = storage.Verifier.Damage?.Message,
             LogDirectory = logDirectory ?? "",
+            AdvertisedPeerUrls = MemberFlags.GivenPeerUrls(options),
         };
         return new DataCopy(CopyKind.Member, options.Member.Name, MemberCopy.Summarize(machine, consensus), machine.AppliedIndex)
         {
@@ -109,6 +110,15 @@ internal static class MemberFlags
             })
             .OrderBy(member => member.Name, StringComparer.Ordinal),
     ];
+
+    /// <summary>Empty without the flag. Its default is localhost, or an entry of --initial-cluster, which need not be kept up to date.</summary>
+    public static IReadOnlyList<string> GivenPeerUrls(NodeOptions options)
+    {
+        // An empty value has an origin, and also stands for the default.
+        Flag flag = ServerFlags.Flags.First(flag => flag.Name == "initial-advertise-peer-urls");
+        EffectiveOption option = options.Effective().First(option => option.Name == flag.Name);
+        return option.Origin == OptionOrigin.Default || option.Value == flag.Default ? [] : UrlText.Of(options.Member.InitialAdvertisePeerUrls);
+    }
 
     /// <summary>The flags with which <c>snapshot restore</c> makes this member again, in a cluster of the same voters. Empty for a non-member.</summary>
     public static string ForRestore(MembershipStore membership, ulong memberId, string dataDirectory, string? logDirectory)

@@ -17,7 +17,7 @@ internal static class MemberNames
         KnownMember Rename(KnownMember row) =>
             row.IsStarted && FindCurrentName(row, copy, running) is { } name ? row with { Name = name } : row;
 
-        MemberState state = copy.State with { Members = [.. copy.State.Members.Select(Rename)] };
+        MemberState state = copy.State.WithMembers(copy.State.Members.Select(Rename));
         bool isRenamed = copy.Kind == CopyKind.Directory && state.Own?.Name != copy.State.Own?.Name;
         return copy with { State = state, Name = isRenamed ? state.Own!.Name : copy.Name };
     }

@@ -100,6 +100,27 @@ public static class MemberSearch
         return [.. absent.OrderBy(member => member.Member.Name, StringComparer.Ordinal)];
     }
 
+    /// <summary>
+    /// The members that have written the history of a copy, and that are neither read nor absent: they are at other addresses,
+    /// or their addresses belong to another cluster by now.
+    /// </summary>
+    internal static IReadOnlyList<KnownMember> FindUnasked(DataCopy kept, RecoveryFacts facts)
+    {
+        DataCopy[] owners = [.. facts.Copies.Where(copy => copy.Kind != CopyKind.Backup)];
+        bool IsRead(KnownMember row, ulong clusterId) => owners.Any(
+            copy => copy.State.ClusterId == clusterId && (copy.State.MemberId == row.Id || copy.State.RecordedOwn?.Name == row.Name));
+        bool IsAbsent(KnownMember row) => facts.Absent.Any(absent => absent.Member.Name == row.Name && MemberNames.SharePeerUrl(absent.Member, row));
+
+        // A backup does not list its members, so it may be that of any cluster that does not serve.
+        IEnumerable<MemberState> states = owners.Select(copy => copy.State)
+            .Where(state => kept.Kind == CopyKind.Backup ? state.LeaderId == 0 : state.ClusterId == kept.State.ClusterId);
+        return
+        [
+            .. states.SelectMany(state => state.RecordedMembers.Where(row => row.IsStarted && !IsRead(row, state.ClusterId) && !IsAbsent(row)))
+                .DistinctBy(row => row.Id),
+        ];
+    }
+
     private static AbsentMember Describe(IGrouping<string, KnownMember> same, MemberReply[] replies)
     {
         KnownMember member = same.First() with { HasOtherData = same.Any(row => row.HasOtherData) };

@@ -46,7 +46,23 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <inheritdoc cref="KnownMember.LogDirectory"/>
     public string? LogDirectory { get; init; }
 
+    /// <summary>The --initial-advertise-peer-urls of the running member. Empty if they are unknown, or only a default.</summary>
+    public IReadOnlyList<string> AdvertisedPeerUrls { get; init; } = [];
+
+    /// <summary><see cref="Members"/> as the data has them, before <see cref="MisplacedData"/> and <see cref="MemberNames"/> adapt them.</summary>
+    public IReadOnlyList<KnownMember> RecordedMembers { get => field ?? Members; init; }
+
+    /// <summary>Whether the data is that of a cluster at other addresses, so that <see cref="Members"/> has only its own member.</summary>
+    public bool IsMisplaced { get; init; }
+
     public KnownMember? Own => Members.FirstOrDefault(member => member.Id == MemberId);
+
+    public KnownMember? RecordedOwn => RecordedMembers.FirstOrDefault(member => member.Id == MemberId);
+
+    /// <summary>Whether the member advertises none of the peer URLs that its data has for it.</summary>
+    public bool HasNewPeerUrls => AdvertisedPeerUrls.Count > 0 && RecordedOwn?.PeerUrls.Intersect(AdvertisedPeerUrls).Any() == false;
+
+    public MemberState WithMembers(IEnumerable<KnownMember> members) => this with { Members = [.. members], RecordedMembers = RecordedMembers };
 
     public MemberState WithoutConfirmation() => this with { LeaderId = 0, UnconfirmedLeaderId = LeaderId };
 

@@ -18,7 +18,7 @@ internal sealed class RecoveryOptions
         DataCopy[] running = [.. facts.Copies.Where(copy => copy.Kind == CopyKind.Member)];
         IEnumerable<DataCopy> directories = facts.Copies
             .Where(copy => copy is { Kind: CopyKind.Directory, KeptFolder: null })
-            .Where(copy => IsKept(copy) || !running.Any(member => member.Name == copy.Name))
+            .Where(copy => IsKept(copy) || !(MisplacedData.HasNoPlace(copy) || running.Any(member => member.Name == copy.Name)))
             .OrderByDescending(IsKept)
             .DistinctBy(copy => copy.Name);
         IEnumerable<Place> absent = facts.Absent.Select(member => new Place(member.Member, Copy: null, member.Absence));
@@ -41,7 +41,7 @@ internal sealed class RecoveryOptions
     {
         KnownMember member = copy.State.Own ?? new KnownMember(copy.State.MemberId, copy.Name, []);
         member = member with { Name = copy.Name, DataDirectory = copy.DataDirectory, LogDirectory = copy.State.LogDirectory };
-        return new Place(member, copy, Absence: null);
+        return new Place(copy.State.HasNewPeerUrls ? member with { PeerUrls = copy.State.AdvertisedPeerUrls } : member, copy, Absence: null);
     }
 
     private static KnownMember[] MembersOf(IEnumerable<Place> places) => [.. places.Select(place => place.Member)];
@@ -49,9 +49,18 @@ internal sealed class RecoveryOptions
     private static bool IsLearnerFor(DataCopy? copy, Place place) =>
         copy?.State.Members.Any(row => row.IsLearner && row.Name == place.Member.Name) == true;
 
-    private RecoveryStep SetAside(Place place) => place.Copy is null
-        ? RecoverySteps.SetAsideByHand(place.Member.Name)
-        : RecoverySteps.SetAside(place.Member, takenPaths: [.. _facts.KeptFolders.Select(folder => folder.Path)]);
+    private RecoveryStep SetAside(Place place)
+    {
+        if (place.Copy is not null)
+        {
+            return RecoverySteps.SetAside(place.Member, takenPaths: [.. _facts.KeptFolders.Select(folder => folder.Path)]);
+        }
+
+        RecoveryStep byHand = RecoverySteps.SetAsideByHand(place.Member.Name);
+        return MisplacedData.HasNoPlace(_kept) && _kept.KeptFolder is null
+            ? byHand with { Text = $"{byHand.Text}. Skip this step if that directory has the data of {_kept.Name} that you want to keep" }
+            : byHand;
+    }
 
     /// <summary>A process that has only waited has a folder 'member' too, which is in the way of a folder that is put back.</summary>
     private IEnumerable<RecoveryStep> SetAside(IEnumerable<Place> places) =>
@@ -124,7 +133,7 @@ internal sealed class RecoveryOptions
 
         // A stopped member with damaged data may end at each start, so the quorum must do without it.
         Place[] usable = [.. read.Where(place => IsKept(place.Copy!) || place.Copy is not { Kind: CopyKind.Directory, State.Damage: not null })];
-        Place[] voters = [.. usable.Where(IsVoter)];
+        Place[] voters = [.. usable.Where(place => IsVoter(place) && !IsCutOffByMove(place.Copy!))];
         DataCopy[] lagging = [.. voters.Select(place => place.Copy!).Where(copy => !HasAllWrites(copy))];
         if (voters.Length < Quorum || lagging.Length >= Quorum || lagging.Length == voters.Length
             || lagging.Any(copy => copy.Summary.Term > furthest.Summary.Term))
@@ -152,9 +161,9 @@ internal sealed class RecoveryOptions
         Place own = PlaceOf(_kept);
         Place[] others = [.. _places.Where(place => place.Copy is null || !IsKept(place.Copy))];
 
-        // A silent member that only an older history lists may have left long ago.
-        IEnumerable<Place> returning = others.Where(
-            place => place.Member.Name != own.Member.Name && (place.Absence != Absence.Silent || RowOf(place) is not null));
+        // A silent member that only an older history lists may have left long ago. Misplaced data lists none of this installation.
+        IEnumerable<Place> returning = others.Where(place => place.Member.Name != own.Member.Name
+            && (place.Absence != Absence.Silent || _kept.State.IsMisplaced || RowOf(place) is not null));
         string[] etcdctl = EtcdctlFor([own]);
 
         // The log of a member may have an alarm that it has not applied, and ending no alarm does no harm.
@@ -164,16 +173,28 @@ internal sealed class RecoveryOptions
             .. SetAside(others),
             .. _kept.KeptFolder is { } folder ? [RecoverySteps.PutBack(own.Member, folder)] : Array.Empty<RecoveryStep>(),
             .. RecoverySteps.Force(own.Member, _kept.State.HasForceFlag),
+            .. UpdatePeerUrls(own.Member, etcdctl),
             RecoverySteps.Disarm(etcdctl) with { Text = "If writes fail with 'corrupt cluster', disarm the alarm" },
             .. RecoverySteps.Return(MembersOf(returning), Joins, etcdctl),
         ];
-        return new RecoveryOption(_kept, Remedy.Force, steps);
+        return new RecoveryOption(_kept, Remedy.Force, steps) { Unasked = MemberSearch.FindUnasked(_kept, _facts) };
     }
+
+    /// <summary>A forced start keeps the recorded peer URLs, at which added members would look for it. --join updates them by itself.</summary>
+    private RecoveryStep[] UpdatePeerUrls(KnownMember own, string[] etcdctl) => _kept.State switch
+    {
+        _ when Joins == true => [],
+        { HasNewPeerUrls: true } => [RecoverySteps.Update(own, etcdctl)],
+        { AdvertisedPeerUrls: [], RecordedOwn: { } recorded } => [RecoverySteps.UpdateIfMoved(own with { PeerUrls = recorded.PeerUrls }, etcdctl)],
+        _ => [],
+    };
 
     private RecoveryOption Restore()
     {
-        // The flags of a member name itself and the voters, so the other learners are added afterwards.
-        Place? first = _places.Where(place => place.Copy?.RestoreArguments.Length > 0).MinBy(place => place.Member.IsLearner);
+        // The flags of a member name itself and the voters, so the other learners are added afterwards. They have the recorded URLs.
+        Place? first = _places.Any(place => place.Copy?.State is { HasNewPeerUrls: true, IsMisplaced: false })
+            ? null
+            : _places.Where(place => place.Copy?.RestoreArguments.Length > 0).MinBy(place => place.Member.IsLearner);
         Place[] learners = [.. _places.Where(place => place != first && IsLearnerFor(first?.Copy, place))];
         KnownMember[] founders = MembersOf(_places.Except(learners));
         RecoveryStep[] steps =
@@ -190,7 +211,7 @@ internal sealed class RecoveryOptions
                 : RecoverySteps.Restore($"{_kept.RestoreArguments} {first.Copy!.RestoreArguments}", founders),
             .. RecoverySteps.Return(MembersOf(learners), Joins, EtcdctlFor(first is null ? [] : [first])),
         ];
-        return new RecoveryOption(_kept, Remedy.Restore, steps);
+        return new RecoveryOption(_kept, Remedy.Restore, steps) { Unasked = MemberSearch.FindUnasked(_kept, _facts) };
     }
 
     private bool IsKept(DataCopy copy) => ReferenceEquals(copy, _kept);
@@ -200,6 +221,12 @@ internal sealed class RecoveryOptions
         && RecoveryRules.IsMemberOf(copy, _kept)
         && !RecoveryRules.HasLeft(copy, _kept)
         && (IsKept(copy) || CopyRules.Contains(_kept, copy) || RecoveryRules.IsOnlyBehind(copy, _kept));
+
+    /// <summary>Without --join, the others dial a member's recorded URLs, and only a quorum can change these.</summary>
+    private bool IsCutOffByMove(DataCopy copy) => Quorum > 1
+        && copy.State is { HasNewPeerUrls: true, Joins: not true }
+        && !_facts.Copies.Where(other => !ReferenceEquals(other, copy))
+            .Any(other => other.State.Members.Any(row => row.Id == copy.State.MemberId && row.Answers));
 
     private bool IsVoter(Place place) => RowOf(place) is { IsLearner: false };
 

@@ -67,7 +67,11 @@ public enum Remedy
 }
 
 /// <summary>The steps after which the cluster has the history of one copy.</summary>
-public sealed record RecoveryOption(DataCopy Kept, Remedy Remedy, IReadOnlyList<RecoveryStep> Steps);
+public sealed record RecoveryOption(DataCopy Kept, Remedy Remedy, IReadOnlyList<RecoveryStep> Steps)
+{
+    /// <summary>Members of the kept history that may have newer data, and that no step concerns.</summary>
+    public IReadOnlyList<KnownMember> Unasked { get; init; } = [];
+}
 
 public enum PlanKind
 {

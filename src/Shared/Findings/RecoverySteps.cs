@@ -51,6 +51,7 @@ public enum StepKind
     Connect,
     CheckBackup,
     PutBack,
+    Update,
 }
 
 /// <param name="Members">The names of the members that the step is about.</param>
@@ -86,6 +87,9 @@ public static class RecoverySteps
 
     /// <summary>A member with a configuration file ignores all flags.</summary>
     private const string InFile = "If it uses a configuration file, flags have no effect, so";
+
+    /// <summary>A cluster refuses changes until its members have been connected for five seconds.</summary>
+    private const string Repeat = "If the command fails at first, repeat it after a few seconds";
 
     /// <summary>How to empty a data directory and keep its data, as a part of a sentence.</summary>
     public static string MoveData(string dataDirectory = "its data directory") =>
@@ -195,6 +199,21 @@ public static class RecoverySteps
     public static RecoveryStep Disarm(IReadOnlyList<string> etcdctl) =>
         new(StepKind.Disarm, [], "Disarm the alarm", Etcdctl(etcdctl, "alarm", "disarm"));
 
+    /// <param name="member">Has the new peer URLs.</param>
+    public static RecoveryStep Update(KnownMember member, IReadOnlyList<string> etcdctl) => new(
+        StepKind.Update,
+        [member.Name],
+        $"When {member.Name} is serving, record its new peer URL, so that other members can reach it",
+        Etcdctl(etcdctl, "member", "update", IdOf(member), $"--peer-urls={string.Join(',', member.PeerUrls)}"));
+
+    /// <param name="member">Has the recorded peer URLs.</param>
+    public static RecoveryStep UpdateIfMoved(KnownMember member, IReadOnlyList<string> etcdctl) => new(
+        StepKind.Update,
+        [member.Name],
+        $"Only if other members can no longer reach {member.Name} at {string.Join(',', member.PeerUrls)}, record its new peer URL "
+            + "when it is serving. If its client URL has changed too, use the new one in this command and the following ones",
+        Etcdctl(etcdctl, "member", "update", IdOf(member), "--peer-urls=PEER_URL"));
+
     /// <summary>
     /// Makes an empty process a member without --join. It begins as a learner, so that a failed start cannot cost the quorum.
     /// </summary>
@@ -203,7 +222,7 @@ public static class RecoverySteps
         string name = member.Name;
         string urls = member.PeerUrls.Count > 0 ? string.Join(',', member.PeerUrls) : "PEER_URL";
         string add = Etcdctl(etcdctl, "member", "add", name, "--learner", $"--peer-urls={urls}");
-        yield return new(StepKind.Add, [name], $"Add {name} as a learner", add);
+        yield return new(StepKind.Add, [name], $"Add {name} as a learner. {Repeat}", add);
         foreach (RecoveryStep step in AfterAdd(member, etcdctl))
         {
             yield return step;
@@ -221,7 +240,7 @@ public static class RecoverySteps
         if (!member.IsLearner && added is not { IsVoter: true })
         {
             string promote = Etcdctl(etcdctl, "member", "promote", added is null ? "NEW_ID" : IdOf(member));
-            string how = added is null ? "with the member ID that 'member add' printed" : "on its card, or with this command";
+            string how = added is null ? $"with the member ID that 'member add' printed. {Repeat}" : "on its card, or with this command";
             yield return new(StepKind.Promote, [name], $"When {name} has caught up, promote it {how}", promote);
         }
 

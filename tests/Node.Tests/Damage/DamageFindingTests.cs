@@ -19,10 +19,12 @@ public sealed class DamageFindingTests
             + "2. Stop n1.\n"
             + "3. If n1 has a --wal-dir, move the files out of that directory. Then set its data aside: "
             + $"mv '{Path.Combine("/my data", "member")}' '{Path.Combine("/my data", "member")}.damaged-a1'\n"
-            + "4. Add n1 as a learner: etcdctl --endpoints=http://n2:2379 member add n1 --learner --peer-urls=http://n1:2380\n"
+            + "4. Add n1 as a learner. If the command fails at first, repeat it after a few seconds: "
+            + "etcdctl --endpoints=http://n2:2379 member add n1 --learner --peer-urls=http://n1:2380\n"
             + "5. Start n1 with --initial-cluster-state existing and the --initial-cluster value that the previous step printed. "
             + "If it uses a configuration file, flags have no effect, so set initial-cluster-state and initial-cluster in that file.\n"
-            + "6. When n1 has caught up, promote it with the member ID that 'member add' printed: "
+            + "6. When n1 has caught up, promote it with the member ID that 'member add' printed. "
+                + "If the command fails at first, repeat it after a few seconds: "
                 + "etcdctl --endpoints=http://n2:2379 member promote NEW_ID",
             finding.NextStep);
     }

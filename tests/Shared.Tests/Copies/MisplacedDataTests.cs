@@ -55,12 +55,74 @@ public sealed class MisplacedDataTests
         Assert.Same(foreign, MisplacedData.Confine(foreign, [.. s_serving, Member(3, 22, leader: 1)]));
     }
 
+    [Theory]
+    [InlineData("m")]
+    [InlineData("n")]
+    public void Only_the_option_that_keeps_the_data_names_its_other_members(string names)
+    {
+        RecoveryPlan plan = Plan([.. s_serving, Foreign(names)]);
+
+        RecoveryOption forced = Assert.Single(plan.Options, option => option.Remedy == Remedy.Force);
+        Assert.Equal([$"{names}1", $"{names}2"], forced.Unasked.Select(member => member.Name));
+        Assert.Equal(["n1", "n2", "n3"], forced.Steps.SelectMany(step => step.Members).Distinct().Order());
+        Assert.DoesNotContain(forced.Steps, step => step.Command.Contains("://x", StringComparison.Ordinal));
+        Assert.Empty(Assert.Single(plan.Options, option => option.Remedy == Remedy.Replace).Unasked);
+    }
+
+    [Fact]
+    public void A_directory_of_another_member_of_that_cluster_is_compared_and_neither_stopped_nor_added()
+    {
+        RecoveryPlan plan = Plan([.. s_serving, Foreign("m"), ForeignDirectory(2, revision: 25)]);
+
+        Assert.Equal(["m1"], plan.Options.SelectMany(option => option.Unasked).Select(member => member.Name));
+        Assert.DoesNotContain("m2", plan.Options.SelectMany(option => option.Steps).SelectMany(step => step.Members));
+    }
+
+    [Fact]
+    public void A_directory_with_other_names_belongs_to_the_only_missing_member()
+    {
+        RecoveryPlan plan = Plan([.. s_serving, ForeignDirectory(3, revision: 30)]);
+
+        Assert.Empty(plan.Facts.Absent);
+        RecoveryOption option = Assert.Single(plan.Options, option => option.Remedy == Remedy.Replace);
+        RecoveryStep add = Assert.Single(option.Steps, step => step.Kind == StepKind.Add);
+        Assert.EndsWith("add n3 --learner --peer-urls=https://n3:2380", add.Command, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_member_that_its_peers_reach_is_not_taken_for_the_owner_of_a_directory()
+    {
+        DataCopy[] reaching = [.. s_serving.Select(copy => WithRows(copy, row => row with { Answers = true }))];
+
+        RecoveryPlan plan = Plan([.. reaching, ForeignDirectory(3, revision: 30)]);
+
+        Assert.Equal(PlanKind.FindOut, plan.Kind);
+        Assert.Equal(["n3"], plan.Facts.Absent.Select(absent => absent.Member.Name));
+    }
+
+    [Fact]
+    public void A_silent_member_of_this_installation_returns_too()
+    {
+        RecoveryOption forced = Assert.Single(Plan([s_serving[0], Foreign("m")]).Options, option => option.Kept.Name == "n3");
+
+        Assert.Equal(["n1", "n2"], forced.Steps.Where(step => step.Kind == StepKind.Add).SelectMany(step => step.Members));
+    }
+
+    private static RecoveryPlan Plan(DataCopy[] read)
+    {
+        DataCopy[] copies = MemberNames.Align([.. read.Select(copy => MisplacedData.Confine(copy, read))]);
+        return RecoveryRules.Plan(new RecoveryFacts(copies, MemberSearch.FindAbsent([], copies)));
+    }
+
+    private static DataCopy ForeignDirectory(ulong id, long revision) =>
+        OnDisk(Member(id, revision, history: 1)) with { Name = $"m{id}", State = Foreign("m").State with { MemberId = 10 + id } };
+
     /// <summary>The process n3, with the data of a cluster on the hosts x1, x2 and x3.</summary>
     private static DataCopy Foreign(string names)
     {
         DataCopy copy = WithRows(Member(3, 30, history: 1), row =>
-            row with { Name = $"{names}{row.Id}", PeerUrls = [$"https://x{row.Id}:2380"], ClientUrls = [$"https://x{row.Id}:2379"] });
-        return copy with { State = copy.State with { ClusterId = 8 } };
+            new KnownMember(10 + row.Id, $"{names}{row.Id}", [$"https://x{row.Id}:2380"]) { ClientUrls = [$"https://x{row.Id}:2379"] });
+        return copy with { State = copy.State with { ClusterId = 8, MemberId = 13 } };
     }
 
     private static MemberReply ReplyOf(DataCopy copy) => new(new MemberAddress(new Uri(copy.Address)), copy.Name, new CopyListing([copy], []));

@@ -15,8 +15,8 @@ public sealed class RecoveryRulesTests
 
         Assert.Equal(["Force n3"], OptionsOf(plan));
         Assert.Equal(
-            ["Stop n1 n2 n3", "SetAside n1", "SetAside n2", "SaveCopy n3", "Force n3", "Disarm", "Add n1", "Start n1", "Promote n1"],
-            StepsOf(plan).Take(9));
+            ["Stop n1 n2 n3", "SetAside n1", "SetAside n2", "SaveCopy n3", "Force n3", "Update n3", "Disarm", "Add n1", "Start n1", "Promote n1"],
+            StepsOf(plan).Take(10));
     }
 
     [Fact]
@@ -210,7 +210,7 @@ public sealed class RecoveryRulesTests
         DataCopy[] copies = [Member(3, 10, leader: 3), OnDisk(Member(3, 50)) with { KeptFolder = folder }];
         RecoveryPlan plan = RecoveryRules.Plan(new RecoveryFacts(copies, []) { KeptFolders = [new(folder, Member: null)] });
 
-        Assert.Equal(["Stop n3", "SetAside n3", "PutBack n3", "SaveCopy n3", "Force n3", "Disarm"], StepsOf(plan));
+        Assert.Equal(["Stop n3", "SetAside n3", "PutBack n3", "SaveCopy n3", "Force n3", "Update n3", "Disarm"], StepsOf(plan));
         Assert.Contains($"{folder}-2", plan.Options[0].Steps[1].Command, StringComparison.Ordinal);
     }
 

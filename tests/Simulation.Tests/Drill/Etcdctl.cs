@@ -28,6 +28,15 @@ internal sealed class Etcdctl(DrillWorld world, DrillSteps steps)
         ? Change(leader, MembershipChange.OfId(MembershipChangeKind.Remove, member.Id), ConfChangeType.RemoveNode)
         : null);
 
+    /// <summary>Gives a member the URL of a pod.</summary>
+    public void Update(ulong id, Pod pod)
+    {
+        var moved = new MemberRecord(id, "", [HostAddresses.UrlOf(pod.HostName)], [], IsLearner: false);
+        Repeat("member update", leader => FindMember(leader, pod)?.Id == id
+            ? null
+            : Change(leader, new MembershipChange(MembershipChangeKind.Update, moved), ConfChangeType.UpdateNode));
+    }
+
     /// <summary>Starts an empty pod as a new member. Without --join, it is added first.</summary>
     public void Add(Pod pod)
     {

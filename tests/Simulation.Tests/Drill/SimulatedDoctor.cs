@@ -43,32 +43,39 @@ internal sealed record SimulatedDoctor(DrillWorld World, RestoreTool Tool, bool 
     {
         var reader = new CopyReader(new DoctorOptions(), login: null, ReadFilesAsync)
         {
-            Connect = url => new SimulatedRoutes(this, World.Production.FirstOrDefault(pod => pod.Name == url.Host)),
+            Connect = url => new SimulatedRoutes(this, World.Production.FirstOrDefault(pod => pod.HostName == url.Host)),
         };
         var survey = new CopySurvey(reader)
         {
             AlwaysCompares = Compares || NamesBackups || Directories.Count > 0,
             HasProblems = Endpoints.Any(pod => pod.Host.Life is null || World.FindingsOf(pod).Any()),
         };
-        return survey.RunAsync(Endpoints.Select(pod => new Uri(UrlOf(pod.Name)))).GetAwaiter().GetResult().Plan;
+        return survey.RunAsync(Endpoints.Select(pod => new Uri(UrlOf(pod.HostName)))).GetAwaiter().GetResult().Plan;
     }
 
     /// <summary>All pods share the options of the world, which lack their own flags and client URLs.</summary>
     public DataCopy AsOfPod(Pod pod, DataCopy copy)
     {
+        string HostOf(KnownMember member) => AdvertisesLocalhost ? "localhost" : new Uri(member.PeerUrls[0]).Host;
+
         IEnumerable<KnownMember> members = copy.State.Members
-            .Select(member =>
-                member.IsStarted ? member with { ClientUrls = [UrlOf(AdvertisesLocalhost ? "localhost" : member.Name)] } : member);
+            .Select(member => member.IsStarted ? member with { ClientUrls = [UrlOf(HostOf(member))] } : member);
         MemberState state = copy.State with { Members = [.. members] };
         if (copy.Kind == CopyKind.Member)
         {
-            state = state with { Joins = World.RunsWithJoin, HasForceFlag = pod.Restart?.Reason is not null };
+            state = state with
+            {
+                Joins = World.RunsWithJoin,
+                HasForceFlag = pod.Restart?.Reason is not null,
+                AdvertisedPeerUrls = [HostAddresses.UrlOf(pod.HostName)],
+            };
         }
 
-        return copy with { Name = pod.Name, State = World.Plant.StateOf(state) };
+        string name = copy is { Kind: CopyKind.Directory, State.Own: { IsStarted: true } own } ? own.Name : pod.Name;
+        return copy with { Name = name, State = World.Plant.StateOf(state) };
     }
 
-    private static string UrlOf(string name) => $"http://{name}:2379";
+    private static string UrlOf(string host) => $"http://{host}:2379";
 
     private Task<IReadOnlyList<CopyListing>> ReadFilesAsync(CopyFlags flags, IReadOnlyList<long> revisions)
     {

@@ -48,6 +48,9 @@ internal class JoinWorld : SimulatedWorld
     /// <summary>The size that the operator wants. Pods get it one after the other.</summary>
     public int DeclaredSize { get; set; }
 
+    /// <summary>The --initial-cluster-token of later starts without --join.</summary>
+    public string Token { get; set; } = "etcd-cluster";
+
     /// <summary>All faults have ended.</summary>
     public bool IsCalm { get; set; }
 
@@ -87,7 +90,8 @@ internal class JoinWorld : SimulatedWorld
         }
 
         IEnumerable<Pod> members = pod.RunsAlone ? [pod] : pod.AddedTo ?? Pods.Take(pod.Size);
-        return NodeSizes.Parse([.. ClusterFlagsOf(pod, members), $"--initial-cluster-state={(pod.AddedTo is null ? "new" : "existing")}"]);
+        string state = pod.AddedTo is null ? "new" : "existing";
+        return NodeSizes.Parse([.. ClusterFlagsOf(pod, members), $"--initial-cluster-state={state}", $"--initial-cluster-token={Token}"]);
     }
 
     public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
@@ -214,6 +218,16 @@ internal class JoinWorld : SimulatedWorld
         Crash(pod.Host, CrashStyle.Shuffle);
         Trace.Add("has another volume", pod.Host.Id, text: $"member {volume.MemberId:x} instead of {pod.Volume.MemberId:x}");
         Exchange(pod, volume, keepsOld);
+    }
+
+    /// <summary>Gives a stopped pod another --name and host name. Its old host name leads nowhere.</summary>
+    public void Move(Pod pod, string name, string hostName)
+    {
+        Trace.Add("moves", pod.Host.Id, text: $"{name} at {hostName}");
+        Addresses.RemoveName(pod.HostName);
+        Addresses.AddName(pod.Host.Id, hostName);
+        pod.Name = name;
+        pod.HostName = hostName;
     }
 
     /// <summary>A removed member notes that and ends. Its pod starts it again.</summary>

@@ -24,9 +24,9 @@ internal sealed class Pod
 
     public int Ordinal { get; }
 
-    public string Name { get; }
+    public string Name { get; set; }
 
-    public string HostName { get; }
+    public string HostName { get; set; }
 
     /// <summary>False while the StatefulSet has too few replicas for this pod. Its volume is kept.</summary>
     public bool Exists { get; set; }

@@ -17,6 +17,8 @@ internal sealed class HostAddresses
 
     public void AddName(ulong host, string name) => _hosts[name] = host;
 
+    public void RemoveName(string name) => _hosts.Remove(name);
+
     /// <summary>Gives a host an address. Its previous address becomes free.</summary>
     public void Assign(ulong host, string address)
     {

@@ -173,6 +173,7 @@ public sealed class DamageAdviceTests : IAsyncDisposable
     [Fact]
     public async Task Another_member_has_the_commands_that_replace_a_damaged_one()
     {
+        const string Repeat = "If the command fails at first, repeat it after a few seconds";
         ServerPorts[] ports = [ServerPorts.Free(), ServerPorts.Free(), ServerPorts.Free()];
         string cluster = "--initial-cluster=" + string.Join(',', ports.Select((member, place) => $"n{place + 1}={member.PeerUrl}"));
         ServerNode[] nodes = [.. ports.Select((member, place) => Launch($"n{place + 1}", member, cluster, "--verify-every=1s"))];
@@ -185,10 +186,10 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         await RunAsync(After(steps, "Remove n1: "));
         await nodes[0].WaitForExitAsync();
         await RunAsync(After(steps, "aside: "));
-        string added = await RunAsync(After(steps, "learner: "));
+        string added = await RunAsync(After(steps, $"learner. {Repeat}: "));
         ServerNode learner = await StartAsync("n1", ports[0], "--initial-cluster-state=existing", cluster);
         string newId = added.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
-        await RunAsync(After(steps, "printed: ").Replace("NEW_ID", newId, StringComparison.Ordinal));
+        await RunAsync(After(steps, $"printed. {Repeat}: ").Replace("NEW_ID", newId, StringComparison.Ordinal));
         await Eventually.TrueAsync("the new voter serves", async () =>
             (await learner.Http.GetAsync("/api/v1/keys/cold")).IsSuccessStatusCode);
         await AssertValueAsync(learner);

@@ -75,6 +75,7 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, ICallerS
         state.LogDirectory ?? "",
         (long)state.UnsyncedEntries,
         state.Damage,
+        state.AdvertisedPeerUrls,
         state.Members.Select(member => new KnownMemberBody(
             member.Name, Hex(member.Id), member.IsLearner, member.Answers, Hex(member.DirectoryId), member.ClientUrls, member.PeerUrls, member.HasOtherData)));
 

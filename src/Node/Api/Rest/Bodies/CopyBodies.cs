@@ -25,6 +25,7 @@ internal sealed record MemberStateBody(
     string WalDirectory,
     long? UnsyncedEntries,
     string? Damage,
+    IEnumerable<string>? AdvertisedPeerUrls,
     IEnumerable<KnownMemberBody> Members);
 
 internal sealed record KnownMemberBody(

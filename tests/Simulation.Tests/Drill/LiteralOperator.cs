@@ -1,0 +1,124 @@
+using WebEtcd.Shared.Copies;
+using WebEtcd.Shared.Findings;
+using WebEtcd.Simulation.Tests.Joining;
+
+namespace WebEtcd.Simulation.Tests.Drill;
+
+/// <summary>An operator who takes all printed steps of a plan and no others. It replaces no member on its own.</summary>
+internal sealed class LiteralOperator(DrillWorld world, DrillChecks checks, DrillSteps steps, RestoreTool tool, MovedDiskChecks moves)
+{
+    private const int MaxLooks = 4;
+    private const int SecondsPerLook = 15;
+    private const int SecondsToHeal = 90;
+
+    private readonly Etcdctl _etcdctl = new(world, steps);
+
+    /// <param name="stopped">The pods whose data directories the operator passes to doctor without being asked.</param>
+    public void Recover(IReadOnlyList<Pod> stopped)
+    {
+        for (int look = 0; look < MaxLooks && !steps.WaitUntil(steps.IsHealthy, SecondsPerLook); look++)
+        {
+            checks.AreWritesPaused = true;
+            steps.Wait(2);
+            RecoveryPlan plan = AskDoctor(look == 0 ? stopped : []);
+            if (plan.Options.Count == 0)
+            {
+                continue;
+            }
+
+            moves.Check(plan);
+            RecoveryOption option = world.Scheduler.OneOf(plan.Options);
+            Follow(option);
+
+            // Only a start of the members shows whether they reach each other.
+            if (option.Remedy > Remedy.Resume)
+            {
+                break;
+            }
+        }
+
+        if (!steps.WaitUntil(steps.IsHealthy, SecondsToHeal))
+        {
+            DrillChecks.Fail("the printed steps do not end with a serving cluster that has all its members");
+        }
+    }
+
+    private RecoveryPlan AskDoctor(IReadOnlyList<Pod> stopped)
+    {
+        steps.Terminate(stopped);
+        var doctor = new SimulatedDoctor(world, tool, AdvertisesLocalhost: false)
+        {
+            Endpoints = [.. world.Production.Where(pod => pod.Host.Process is not null)],
+            Directories = stopped,
+            Compares = true,
+        };
+        RecoveryPlan plan = doctor.Run()!;
+        IEnumerable<AbsentMember> wanted = plan.Facts.Absent.Where(absent => absent.Absence == Absence.Waiting).Concat(plan.Refused);
+        Pod[] toRead = [.. wanted.Select(absent => moves.PodOf(absent.Member.Name)).Except(stopped)];
+        return toRead.Length > 0 ? AskDoctor([.. stopped, .. toRead]) : plan;
+    }
+
+    private void Follow(RecoveryOption option)
+    {
+        world.Checks.Count($"remedies {option.Remedy}");
+        checks.Choose(moves.KeysOf(option.Kept));
+        checks.ClusterId = option.Kept.Kind == CopyKind.Backup ? checks.ClusterId : option.Kept.State.ClusterId;
+
+        // A name may be that of data which a step sets aside.
+        foreach ((RecoveryStep step, Pod[] pods) in option.Steps.Select(step => (step, step.Members.Select(moves.PodOf).ToArray())).ToList())
+        {
+            world.Trace.Add("takes a step", 0, text: step.ToString());
+            Take(step, pods, option.Kept);
+        }
+
+        checks.AreWritesPaused = false;
+    }
+
+    private void Take(RecoveryStep step, Pod[] pods, DataCopy kept)
+    {
+        switch (step.Kind)
+        {
+            case StepKind.Stop:
+                steps.Terminate(pods);
+                break;
+            case StepKind.SetAside:
+                world.Mount(pods[0], new Volume(pods[0]), keepsOld: pods[0].Volume.ClusterId != 0);
+                break;
+            case StepKind.Force:
+                pods[0].ForcesCluster = true;
+                steps.Start(pods);
+                break;
+            case StepKind.Remove:
+                _etcdctl.Remove(pods[0]);
+                break;
+            case StepKind.Add when !world.RunsWithJoin:
+                _etcdctl.AddMember(pods[0], isLearner: true);
+                break;
+            case StepKind.Promote when !world.RunsWithJoin:
+                _etcdctl.Promote(pods[0]);
+                break;
+            case StepKind.Start when world.RunsWithJoin || !step.Text.StartsWith("Only if the members run with --join", StringComparison.Ordinal):
+                steps.Start(pods);
+                break;
+            case StepKind.Restore:
+                Restore(RestoreCall.Parse(kept.RestoreArguments), pods);
+                break;
+            case var _ when step.Command.Split(' ') is [.., "member", "update", { } id, _]:
+                world.Checks.Count(step.Command.EndsWith("PEER_URL", StringComparison.Ordinal) ? "conditional updates" : "updates");
+                _etcdctl.Update(Convert.ToUInt64(id, fromBase: 16), pods[0]);
+                break;
+        }
+    }
+
+    private void Restore(RestoreCall call, Pod[] pods)
+    {
+        foreach (Pod pod in pods)
+        {
+            RestoredVolume restored = tool.Restore(pod, call) ?? throw new InvalidOperationException($"the advised restore of {call} is refused");
+            world.Mount(pod, restored.Volume, keepsOld: false);
+            checks.ClusterId = restored.Volume.ClusterId;
+            checks.Choose(restored.Keys, restored.StartRevision);
+            call = restored.ForOthers;
+        }
+    }
+}
