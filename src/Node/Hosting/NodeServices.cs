@@ -134,6 +134,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Clock);
         services.AddPart(node => node.Headers);
         services.AddPart(node => node.Identity);
+        services.AddPart(node => node.MemberNames);
         services.AddPart(node => node.Tokens);
         services.AddPart(node => node.Meters);
         services.AddPart(node => node.Memory);

@@ -17,10 +17,13 @@ internal sealed class KnownMemberNames
     public KnownMemberNames(MembershipStore membership, ClusterStart start, NodeOptions options)
     {
         _membership = membership;
+
+        // A restart has no founders in its start, although the other members may still not have started.
+        IReadOnlyList<MemberRecord> founders = ClusterStart.Found(options).Founders;
         foreach (InitialMember initialMember in options.Cluster.InitialCluster)
         {
             string url = UrlText.Of(initialMember.PeerUrl);
-            foreach (ulong id in start.Founders.Where(founder => founder.PeerUrls.Contains(url)).Select(founder => founder.Id))
+            foreach (ulong id in founders.Where(founder => founder.PeerUrls.Contains(url)).Select(founder => founder.Id))
             {
                 _configuredNames[id] = initialMember.Name;
             }

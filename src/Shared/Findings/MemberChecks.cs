@@ -26,14 +26,7 @@ internal static class MemberChecks
         }
         else if (!HasLeader(view))
         {
-            yield return new Finding(
-                FindingLevel.Error,
-                FindingCodes.NoLeader,
-                "No leader: writes wait",
-                "Enough members respond, but none of them is the leader.",
-                "An election takes a few seconds. If it does not finish, read the other findings, "
-                    + "because a member that has stopped serving does not vote. "
-                    + "The Cluster page shows which members refuse to vote, and why.");
+            yield return NoLeader(voters, quorum);
         }
         else
         {
@@ -51,6 +44,29 @@ internal static class MemberChecks
 
     private static bool HasLeader(ClusterView view) =>
         view.Members.Any(member => member.Reachable && (member.Raft.Role == "leader" || (member.MemberId == view.ServingMemberId && member.Raft.LeaderId != 0)));
+
+    /// <summary>Just after a start, members that were never seen are not missing yet. They do not respond either.</summary>
+    private static Finding NoLeader(MemberView[] voters, int quorum)
+    {
+        const string Title = "No leader: writes wait";
+        MemberView[] unreached = [.. voters.Where(member => !member.Reachable)];
+        return voters.Length - unreached.Length < quorum
+            ? new Finding(
+                FindingLevel.Error,
+                FindingCodes.NoLeader,
+                Title,
+                $"Writes need {quorum} of {voters.Length} voting members. "
+                    + $"This node has just started, and has not reached {ClusterFindings.NamesOf(unreached)} yet.",
+                "Members need a few seconds to connect and to elect a leader. Check that the other members are running.")
+            : new Finding(
+                FindingLevel.Error,
+                FindingCodes.NoLeader,
+                Title,
+                "Enough members respond, but none of them is the leader.",
+                "An election takes a few seconds. If it does not finish, read the other findings, "
+                    + "because a member that has stopped serving does not vote. "
+                    + "The Cluster page shows which members refuse to vote, and why.");
+    }
 
     private static Finding NoQuorum(ClusterView view, MemberView[] missing, DateTimeOffset now, int voters, int quorum)
     {

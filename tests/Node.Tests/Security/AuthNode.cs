@@ -40,6 +40,14 @@ internal sealed class AuthNode : IAsyncDisposable
 
     public static async Task<AuthNode> StartAsync(string directory, string[] flags, Action<IServiceCollection>? replace = null)
     {
+        AuthNode node = Launch(directory, flags, replace);
+        await node.Runtime.Consensus.Reads.WaitAsync(CancellationToken.None).AsTask().Soon();
+        return node;
+    }
+
+    /// <summary>Starts a member without waiting for a leader.</summary>
+    public static AuthNode Launch(string directory, string[] flags, Action<IServiceCollection>? replace = null)
+    {
         // A single member campaigns at once, so the election timeout only gives its requests more time on a busy machine.
         NodeOptionsResult parsed = NodeOptionsParser.Parse(
             ["--data-dir", directory, "--listen-peer-urls", "http://127.0.0.1:0", "--bcrypt-cost", "4", "--election-timeout", "10000", .. flags],
@@ -52,7 +60,6 @@ internal sealed class AuthNode : IAsyncDisposable
         replace?.Invoke(services);
         var node = new AuthNode(directory, services.BuildServiceProvider());
         node.Runtime.Start(TestParts.NoHooks);
-        await node.Runtime.Consensus.Reads.WaitAsync(CancellationToken.None).AsTask().Soon();
         return node;
     }
 

@@ -67,6 +67,18 @@ public sealed class ClusterFindingsTests
         Assert.Equal((FindingTopic.Election, "No leader: writes wait"), (finding.Topic, finding.Title));
     }
 
+    [Theory]
+    [InlineData(new ulong[] { 2, 3 }, "Writes need 2 of 3 voting members. This node has just started, and has not reached infra1, infra2 yet.")]
+    [InlineData(new ulong[] { 3 }, "Enough members respond, but none of them is the leader.")]
+    public void Just_after_a_start_only_members_that_were_seen_are_said_to_respond(ulong[] unseen, string cause)
+    {
+        ClusterView view = Views.Cluster(3)
+            .With(1, member => member with { StartedAt = member.ObservedAt, Raft = member.Raft with { LeaderId = 0, Role = "candidate" } });
+        view = unseen.Aggregate(view, (rest, id) => Lose(rest, id).With(id, member => member with { ObservedAt = DateTimeOffset.MinValue }));
+
+        Assert.Equal(cause, Assert.Single(ClusterFindings.Of(view)).Cause);
+    }
+
     [Fact]
     public void Alarms_of_one_kind_are_one_finding_and_come_before_warnings()
     {

@@ -35,7 +35,7 @@ internal sealed class MemberObservation
         Others = new PeerObservation(runtime.Peers.Transport, board, () => runtime.State.Machine.Membership.OthersThan(id).ToHashSet(), static () => false, time);
         var server = new ObservationServer(self, runtime.Events, board, time);
         runtime.Peers.Calls.Add(PeerMethod.Observe, (request, _) => Task.FromResult(server.Answer(request)));
-        _views = new ClusterViews(self, board, _ledger, runtime.State.Machine, runtime.Headers, runtime.Clock);
+        _views = new ClusterViews(self, board, _ledger, runtime.State.Machine, runtime.MemberNames, runtime.Headers, runtime.Clock);
         Handover = new LeaderHandover(
             rules, resignationRules, runtime.Consensus.Resignation, runtime.Consensus.State, runtime.Consensus.Inbox,
             runtime.Clock, runtime.Events, () => self.View(TimeSpan.Zero), board.Find);

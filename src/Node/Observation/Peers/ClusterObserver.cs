@@ -5,7 +5,6 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 
@@ -174,7 +173,13 @@ internal sealed class ChangeQueue
 /// Builds the view of the cluster: the membership that this node has applied, and the last view that each member sent of itself. Not thread-safe.
 /// </summary>
 internal sealed class ClusterViews(
-    SelfObservation ownView, PeerViews peerViews, EventLedger ledger, EtcdStateMachine stateMachine, ResponseHeaders headers, MonotonicClock clock)
+    SelfObservation ownView,
+    PeerViews peerViews,
+    EventLedger ledger,
+    EtcdStateMachine stateMachine,
+    KnownMemberNames names,
+    ResponseHeaders headers,
+    MonotonicClock clock)
 {
     private static readonly TimeSpan MaxOwnViewAge = TimeSpan.FromMilliseconds(100);
 
@@ -198,7 +203,7 @@ internal sealed class ClusterViews(
         MemberView view = (member.Id == headers.MemberId ? ownView.View(MaxOwnViewAge) : peerViews.Find(member.Id)) ?? new MemberView { MemberId = member.Id };
         return view with
         {
-            Name = MemberText.NameOrId(member.IsStarted ? member.Name : view.Name, member.Id),
+            Name = member.IsStarted ? member.Name : view.Name.Length > 0 ? view.Name : names.Of(member.Id),
             IsLearner = member.IsLearner,
             ClientUrls = [.. member.ClientUrls],
             PeerUrls = [.. member.PeerUrls],

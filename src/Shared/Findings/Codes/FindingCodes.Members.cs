@@ -46,7 +46,7 @@ public static partial class FindingCodes
 
     public static FindingCode NoLeader { get; } = new(
         "no-leader", FindingTopic.Election, FindingScope.Cluster,
-        "Enough members respond, but none of them is the leader.")
+        "There is no leader. Either enough members respond, or this node has only just started.")
     {
         Checks = [CheckNames.Leader],
     };
