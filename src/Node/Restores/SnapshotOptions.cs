@@ -32,7 +32,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
             "write-out", "simple",
             "Format of status: simple, table, json or fields.",
             (o, v) => o.Format = FlagText.ParseChoice(v, BackupStatusText.Names)) { Aliases = ["w"], Repeats = Repeats.AsInEtcd },
-        new("key-file", "", "File with the encryption key of an encrypted backup.", (o, v) => o.KeyFile = v),
+        new("key-file", "", "File with the encryption key of an encrypted backup.", (o, v) => o.KeyFile = v) { Aliases = ["backup-key-file"] },
         new("s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.S3 = o.S3 with { Endpoint = ParseEndpoint(v) }) { IsSecret = true },
         new("s3-region", "", "Region of the S3 bucket. Default: AWS_REGION, or the region of the AWS profile.", (o, v) => o.S3 = o.S3 with { Region = v }),
         new("chain", "", "Which cluster's continuous backup to use, if list shows several.", (o, v) => o.Chain = v.Trim()),

@@ -27,6 +27,17 @@ public sealed class SnapshotArgumentsTests
         Assert.True(SnapshotOptions.Parse(["--help"]).ShowHelp);
     }
 
+    [Theory]
+    [InlineData("restore")]
+    [InlineData("status")]
+    [InlineData("list")]
+    public void The_key_file_also_has_the_name_that_the_server_uses(string action)
+    {
+        var options = SnapshotOptions.Parse([action, "backups", "--backup-key-file", "k"]);
+        Assert.Empty(options.Errors);
+        Assert.Equal("k", options.KeyFile);
+    }
+
     [Fact]
     public void Download_takes_two_files_a_store_and_a_key()
     {
