@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using Google.Protobuf.Collections;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.World;
 
@@ -17,7 +19,7 @@ internal enum Fact
     /// <summary>Two members have the same members.</summary>
     SameMembers,
 
-    /// <summary>Two members have equally many keys. Histories that differ do not, in these runs.</summary>
+    /// <summary>Two members have the same keys and values at a revision.</summary>
     SameData,
 
     /// <summary>The wall clocks of two members are within a second.</summary>
@@ -61,6 +63,10 @@ internal sealed class Truth(SimulatedWorld world)
         }
     }
 
+    /// <summary>These worlds compact nothing.</summary>
+    private static RepeatedField<KeyValue> PairsOf(MemberLife life, long revision) =>
+        life.State.Range(new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0), Revision = revision }).Kvs;
+
     private void RecordRunning(SimulatedMember member, MemberLife life)
     {
         Set(true, Fact.Follows, member.Id, life.Raft.SoftState.Leader, life.Raft.HardState.Term);
@@ -70,8 +76,11 @@ internal sealed class Truth(SimulatedWorld world)
             Set(Math.Abs(member.Time.WallOffsetUs - other.Time.WallOffsetUs) <= WorldSettings.Second, Fact.SameTime, member.Id, other.Id);
             bool isSame = life.State.Membership.Members.Select(row => (row.Id, row.IsLearner))
                 .SequenceEqual(other.Life!.State.Membership.Members.Select(row => (row.Id, row.IsLearner)));
-            Set(life.State.Kv.KeyCount == other.Life.State.Kv.KeyCount, Fact.SameData, member.Id, other.Id);
             Set(isSame, Fact.SameMembers, member.Id, other.Id);
+            for (long revision = 1; revision <= Math.Min(life.State.Kv.CurrentRevision, other.Life.State.Kv.CurrentRevision); revision++)
+            {
+                Set(PairsOf(life, revision).SequenceEqual(PairsOf(other.Life, revision)), Fact.SameData, member.Id, other.Id, (ulong)revision);
+            }
         }
     }
 

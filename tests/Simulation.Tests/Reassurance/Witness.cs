@@ -94,7 +94,8 @@ internal sealed partial class Witness
                     && truth.HeldWithin(time + s_lag, Fact.HasEntries, member.MemberId)),
             "connections" => AllTalk(view.Members, time + s_silence, truth),
             "member-lists" => ForAll(Fact.SameMembers),
-            "hashes" => ForAll(Fact.SameData),
+            "hashes" => ulong.Parse(RevisionText().Match(check.Fact).Groups[1].Value) is var revision
+                && view.Members.All(member => truth.HeldWithin(time, Fact.SameData, self, member.MemberId, revision)),
             "clocks" => ForAll(Fact.SameTime),
             "alarms" => truth.HeldWithin(time, Fact.NoAlarm),
             "space" => view.Members.All(member => truth.HeldWithin(time, Fact.HasSpace, member.MemberId)),
@@ -164,4 +165,7 @@ internal sealed partial class Witness
 
     [GeneratedRegex(@"^n(\d+) led in term (\d+)")]
     private static partial Regex LeaderText();
+
+    [GeneratedRegex(@"at revision (\d+)")]
+    private static partial Regex RevisionText();
 }
