@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Restores;
 using WebEtcd.Simulation.Tests.Joining;
 using WebEtcd.Simulation.Tests.World;
@@ -106,13 +107,22 @@ internal sealed class ClockEpisodes(DrillWorld world, DrillChecks checks, DrillS
 
         // A base may be saved a moment before the piece that leads to it.
         string name = needsChain ? Current().Name : "";
-        if (!steps.WaitUntil(() => tool.CheckAll(name).Failure is null, seconds: 5))
+        bool Passes() => tool.CheckAll(name).Failure is null;
+        if (!steps.WaitUntil(Passes, seconds: 5) && !(HasLateBase(Current()) && steps.WaitUntil(Passes, (int)world.Backups.Interval.TotalSeconds)))
         {
             DrillChecks.Fail($"the check fails after a pruning: {tool.CheckAll(name).Failure}");
         }
 
         world.Checks.Count(Pruned);
     }
+
+    /// <summary>
+    /// The manual names this gap: with --backup-keep 1, the changes between two nearly simultaneous full backups can be pruned
+    /// before the base of the earlier one is saved. It ends with that member's next backup.
+    /// </summary>
+    private bool HasLateBase(BackupChain chain) => world.Backups.KeepCount == 1
+        && chain.Periods is [{ Pieces: [], Bases: [_] } late, { } rest]
+        && rest.Start.TimeMs - late.Start.TimeMs < 2 * ContinuousBackup.StepInterval.TotalMilliseconds;
 
     /// <param name="times">The recorded time of each revision.</param>
     private void CheckTime(long timeMs, long[] times, CoveredPeriod period)
