@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -76,7 +77,9 @@ public static class FindingEnds
 
     /// <summary>Names need not be unique. Then a finding is about the member that does not answer.</summary>
     internal static MemberView? FindSubject(Finding finding, ClusterView view) => view.Members
-        .Where(member => member.NameOrId() == finding.Subject || (finding.Subject.Length > 0 && string.Join(',', member.PeerUrls) == finding.Subject))
+        .Where(member => member.NameOrId() == finding.Subject
+            || MemberText.IsId(finding.Subject, member.MemberId)
+            || (finding.Subject.Length > 0 && string.Join(',', member.PeerUrls) == finding.Subject))
         .MinBy(member => member.Reachable);
 
     private static FindingEnd EndOf(FindingCode code) => code.EndsWithoutProof ? FindingEnd.NotSeen : FindingEnd.Solved;

@@ -80,6 +80,14 @@ public sealed class ClusterFindingsTests
     }
 
     [Fact]
+    public void A_finding_with_the_ID_of_a_member_is_about_that_member_although_the_view_has_a_name()
+    {
+        var finding = new Finding(FindingLevel.Warning, FindingCodes.MemberLostData, "title", "cause", "step") { Subject = "3" };
+
+        Assert.Equal("infra2", FindingEnds.FindSubject(finding, Views.Cluster(3))?.Name);
+    }
+
+    [Fact]
     public void Alarms_of_one_kind_are_one_finding_and_come_before_warnings()
     {
         ClusterView view = Lose(Views.Cluster(3), 3) with { Alarms = [new AlarmView(1, "NOSPACE"), new AlarmView(2, "NOSPACE")] };
