@@ -18,7 +18,8 @@ internal static class TracingFlags
         yield return enable with { Default = "false", IsSwitch = true };
         yield return Create(
             Address,
-            "The collector: host:port for OTLP over gRPC without TLS, or a URL. Default: OTEL_EXPORTER_OTLP_ENDPOINT, else localhost:4317.",
+            "The collector: a URL, or host:port for OTLP over gRPC, with TLS if a certificate variable is set. "
+                + "Default: OTEL_EXPORTER_OTLP_ENDPOINT, else localhost:4317.",
             (o, v) => o.Tracing.Address = NullIfEmpty(v));
         yield return Create(
             "distributed-tracing-service-name",
@@ -36,7 +37,7 @@ internal static class TracingFlags
 
     public static bool Has(string name) => All().Any(flag => flag.Names.Contains(name));
 
-    /// <summary>Sets <see cref="TracingOptions.Export"/>. A mistake only leaves tracing off, because earlier releases start with any value.</summary>
+    /// <summary>Sets <see cref="TracingOptions.Export"/>. No mistake prevents the start, because earlier releases start with any value.</summary>
     public static void Complete(
         TracingOptions tracing, IReadOnlyDictionary<string, string?> env, List<EffectiveOption> effective, List<string> warnings)
     {
@@ -49,7 +50,9 @@ internal static class TracingFlags
 
         try
         {
-            tracing.Export = new TracingRules(tracing, env).Resolve();
+            var variables = new OtelVariables(env);
+            tracing.Export = new TracingRules(tracing, variables).Resolve();
+            warnings.AddRange(variables.Warnings);
         }
         catch (FlagFormatException mistake)
         {

@@ -1,18 +1,22 @@
 using System.Globalization;
+using System.Text;
 using WebEtcd.Cli;
+using static WebEtcd.Node.Options.OtelVariables;
 
 namespace WebEtcd.Node.Options;
 
 /// <summary>
-/// Combines the tracing flags with the <c>OTEL_*</c> variables. The library reads those for the resource, the queue and certificates itself.
-/// Messages do not repeat addresses or headers, which may contain secrets.
+/// Combines the tracing flags with the <c>OTEL_*</c> variables. The library reads those for the resource itself. A mistake in a setting
+/// that decides who gets the spans turns tracing off; other settings fall back. Messages do not repeat values, which may be secret.
 /// </summary>
-internal sealed class TracingRules(TracingOptions flags, IReadOnlyDictionary<string, string?> env)
+internal sealed class TracingRules(TracingOptions flags, OtelVariables variables)
 {
     private const int Million = 1_000_000;
+    private const int MaxQueuedSpans = 65_536;
     private const string ParentBased = "parentbased_";
-    private const string ForAllSignals = "OTEL_EXPORTER_OTLP_";
-    private const string ForTraces = "OTEL_EXPORTER_OTLP_TRACES_";
+
+    /// <summary>gRPC's name for an address that the system's resolver looks up.</summary>
+    private const string DnsPrefix = "dns:///";
 
     /// <summary>Returns null if tracing is not enabled.</summary>
     /// <exception cref="FlagFormatException">Tracing is asked for, but a setting is invalid or turns it off.</exception>
@@ -29,118 +33,179 @@ internal sealed class TracingRules(TracingOptions flags, IReadOnlyDictionary<str
         }
 
         RequireOtlp();
-        (Uri endpoint, bool usesGrpc) = FindCollector();
+        CollectorFiles files = FindFiles();
+        (Uri endpoint, bool usesGrpc) = FindCollector(files.AsksForTls);
         (double ratio, bool followsCaller) = FindSampling();
+        int queueSize = Math.Min(FindPositive("OTEL_BSP_MAX_QUEUE_SIZE") ?? 2048, MaxQueuedSpans);
         return new ExportSettings(endpoint, usesGrpc, ratio, followsCaller)
         {
+            Files = files,
             Headers = FindHeaders(),
             TimeoutMs = FindTimeoutMs(),
-            IsCompressed = ChooseOfExporter("COMPRESSION", "none", "gzip") == "gzip",
-            HasCertificateFiles = (Find(ForAllSignals + "CERTIFICATE") ?? Find(ForAllSignals + "CLIENT_CERTIFICATE")) is not null,
+            IsCompressed = variables.FindValid(NamesOfExporter("COMPRESSION"), ParseCompression, "none or gzip") ?? false,
+            QueueSize = queueSize,
+            BatchSize = Math.Min(FindPositive("OTEL_BSP_MAX_EXPORT_BATCH_SIZE") ?? 512, queueSize),
+            DelayMs = FindPositive("OTEL_BSP_SCHEDULE_DELAY") ?? 5000,
         };
     }
 
     private void RequireOtlp()
     {
-        if (IsTrue(Find("OTEL_SDK_DISABLED")))
+        if (variables.Find("OTEL_SDK_DISABLED")?.Is("true") == true)
         {
             throw new FlagFormatException("OTEL_SDK_DISABLED is true");
         }
 
-        if (Find("OTEL_TRACES_EXPORTER") is { } exporters && !FlagText.ParseList(exporters).Contains("otlp", StringComparer.OrdinalIgnoreCase))
+        if (variables.Find("OTEL_TRACES_EXPORTER") is { } exporters
+            && !FlagText.ParseList(exporters.Value).Contains("otlp", StringComparer.OrdinalIgnoreCase))
         {
             throw new FlagFormatException("OTEL_TRACES_EXPORTER does not name otlp");
         }
     }
 
-    private (Uri Endpoint, bool UsesGrpc) FindCollector()
+    private CollectorFiles FindFiles()
     {
-        const string Flag = "--" + TracingFlags.Address;
-        if (flags.Address is { } hostAndPort && !HasScheme(hostAndPort))
+        CollectorFiles files = new(
+            variables.FindOfExporter("CERTIFICATE"), variables.FindOfExporter("CLIENT_CERTIFICATE"), variables.FindOfExporter("CLIENT_KEY"));
+        if (files is { ClientCertificate: null, ClientKey: { } key })
         {
-            // etcd's form has etcd's meaning, whatever protocol the variables choose for their own endpoint.
-            return (ParseAddress(Flag, hostAndPort, Uri.UriSchemeHttp), true);
+            variables.Warn($"sends no client certificate, because {key.Name} is set without {ForAllSignals}CLIENT_CERTIFICATE");
         }
 
-        bool usesGrpc = ChooseOfExporter("PROTOCOL", "grpc", "http/protobuf") == "grpc";
-        (string name, string? text) = flags.Address is null ? FindOfExporter("ENDPOINT") : (Flag, flags.Address);
-        text ??= usesGrpc ? "http://localhost:4317" : "http://localhost:4318";
-        Uri url = ParseAddress(name, text, IsTrue(FindOfExporter("INSECURE").Value) ? Uri.UriSchemeHttp : Uri.UriSchemeHttps);
+        return files;
+    }
+
+    /// <param name="asksForTls">As in etcd, a certificate overrides the variable INSECURE. Only a URL's scheme overrides a certificate.</param>
+    private (Uri Endpoint, bool UsesGrpc) FindCollector(bool asksForTls)
+    {
+        const string Flag = "--" + TracingFlags.Address;
+        if (flags.Address is { } target && (!HasScheme(target) || HasDnsPrefix(target)))
+        {
+            // etcd's forms have etcd's meaning, whatever protocol the variables choose for their own endpoint.
+            return (ParseAddress(Flag, target, asksForTls, usesGrpc: true), true);
+        }
+
+        bool usesGrpc = FindUsesGrpc();
+        OtelVariable? address = flags.Address is null ? variables.FindOfExporter("ENDPOINT") : new(Flag, flags.Address);
+        bool isInsecure = address is null || variables.FindOfExporter("INSECURE")?.Is("true") == true;
+        address ??= new(ForAllSignals + "ENDPOINT", usesGrpc ? "localhost:4317" : "localhost:4318");
+        Uri url = ParseAddress(address.Name, address.Value, asksForTls || !isInsecure, usesGrpc);
 
         // The variable for traces has a complete URL, and the one for all signals has a base.
-        bool isBase = name == Flag ? url.AbsolutePath == "/" : name == ForAllSignals + "ENDPOINT";
+        bool isBase = address.Name == Flag ? url.AbsolutePath == "/" : address.Name == ForAllSignals + "ENDPOINT";
         return (usesGrpc || !isBase ? url : new UriBuilder(url) { Path = url.AbsolutePath.TrimEnd('/') + "/v1/traces" }.Uri, usesGrpc);
     }
+
+    private bool FindUsesGrpc() => variables.FindOfExporter("PROTOCOL") switch
+    {
+        null => true,
+        { } protocol when protocol.Is("grpc") => true,
+        { } protocol when protocol.Is("http/protobuf") => false,
+        { } protocol => throw new FlagFormatException($"{protocol.Name} must be grpc or http/protobuf"),
+    };
 
     private (double Ratio, bool FollowsCaller) FindSampling()
     {
         if (flags.SamplingRate is { } text)
         {
-            return FlagText.TryParseNumber(text, out long rate) && rate is >= 0 and <= Million
-                ? ((double)rate / Million, true)
-                : throw new FlagFormatException($"--{TracingFlags.SamplingRate} must be a whole number from 0 to 1000000");
+            bool isValid = FlagText.TryParseNumber(text, out long rate) && rate is >= 0 and <= Million;
+            return (isValid ? (double)rate / Million : UseZero($"--{TracingFlags.SamplingRate}", "a whole number from 0 to 1000000"), true);
         }
 
-        string sampler = Find("OTEL_TRACES_SAMPLER")?.ToLowerInvariant() ?? ParentBased + "always_off";
+        string sampler = variables.Find("OTEL_TRACES_SAMPLER")?.Value.ToLowerInvariant() ?? ParentBased + "always_off";
         bool followsCaller = sampler.StartsWith(ParentBased, StringComparison.Ordinal);
-        double ratio = (followsCaller ? sampler[ParentBased.Length..] : sampler) switch
+        switch (followsCaller ? sampler[ParentBased.Length..] : sampler)
         {
-            "always_on" => 1,
-            "always_off" => 0,
-            "traceidratio" => ParseRatio(Find("OTEL_TRACES_SAMPLER_ARG") ?? "1"),
-            _ => throw new FlagFormatException($"OTEL_TRACES_SAMPLER must be always_on, always_off or traceidratio, with or without {ParentBased}"),
-        };
-        return (ratio, followsCaller);
+            case "always_on":
+                return (1, followsCaller);
+            case "always_off":
+                return (0, followsCaller);
+            case "traceidratio":
+                return (FindRatio(), followsCaller);
+            default:
+                variables.Warn($"uses {ParentBased}always_off, because OTEL_TRACES_SAMPLER must be always_on, always_off or traceidratio, "
+                    + $"with or without {ParentBased}");
+                return (0, true);
+        }
+    }
+
+    private double FindRatio()
+    {
+        const string Name = "OTEL_TRACES_SAMPLER_ARG";
+        string text = variables.Find(Name)?.Value ?? "1";
+        return double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double ratio) && ratio is >= 0 and <= 1
+            ? ratio
+            : UseZero(Name, "a number from 0 to 1");
+    }
+
+    /// <summary>The specification's default ratio is 1, with which a typo would trace every request.</summary>
+    private double UseZero(string name, string form)
+    {
+        variables.Warn($"uses 0 for {name}, which must be {form}");
+        return 0;
     }
 
     private string? FindHeaders()
     {
-        (string name, string? text) = FindOfExporter("HEADERS");
-        return text is null || text.TrimEnd(',').Split(',').All(pair => pair.IndexOf('=', StringComparison.Ordinal) > 0)
-            ? text
-            : throw new FlagFormatException($"{name} must be a list of name=value");
+        if (variables.FindOfExporter("HEADERS") is not { } headers)
+        {
+            return null;
+        }
+
+        // The library would find an invalid header only in each export, and repeat that export.
+        using var request = new HttpRequestMessage();
+        try
+        {
+            foreach ((string name, string value) in ExportSettings.ParseHeaders(headers.Value))
+            {
+                request.Headers.Add(name, Ascii.IsValid(value) ? value : throw new FormatException());
+            }
+        }
+        catch (Exception error) when (error is FormatException or InvalidOperationException or ArgumentException)
+        {
+            throw new FlagFormatException($"{headers.Name} must be a list of name=value, each a valid HTTP request header");
+        }
+
+        return headers.Value;
     }
 
-    private int FindTimeoutMs()
+    /// <summary>0 means no limit. The longest timeout of an HTTP client, 24 days, stands in for that.</summary>
+    private int FindTimeoutMs() =>
+        variables.FindValid(NamesOfExporter("TIMEOUT"), ParseCount, "a whole number of milliseconds") switch
+        {
+            null => 10_000,
+            0 => int.MaxValue,
+            { } timeoutMs => timeoutMs,
+        };
+
+    private int? FindPositive(string name) =>
+        variables.FindValid<int>([name], text => ParseCount(text) is > 0 and var count ? count : null, "a whole number above 0");
+
+    /// <summary>A number that is too large becomes the largest one.</summary>
+    private static int? ParseCount(string digits) =>
+        !digits.All(char.IsAsciiDigit) ? null : int.TryParse(digits, CultureInfo.InvariantCulture, out int count) ? count : int.MaxValue;
+
+    private static bool? ParseCompression(string text) => text.ToUpperInvariant() switch
     {
-        (string name, string? text) = FindOfExporter("TIMEOUT");
-        return int.TryParse(text ?? "10000", NumberStyles.None, CultureInfo.InvariantCulture, out int timeoutMs) && timeoutMs > 0
-            ? timeoutMs
-            : throw new FlagFormatException($"{name} must be a number of milliseconds above 0");
-    }
-
-    private string ChooseOfExporter(string suffix, string usual, string other)
-    {
-        (string name, string? text) = FindOfExporter(suffix);
-        string choice = text?.ToLowerInvariant() ?? usual;
-        return choice == usual || choice == other ? choice : throw new FlagFormatException($"{name} must be {usual} or {other}");
-    }
-
-    private (string Name, string? Value) FindOfExporter(string suffix) =>
-        Find(ForTraces + suffix) is { } value ? (ForTraces + suffix, value) : (ForAllSignals + suffix, Find(ForAllSignals + suffix));
-
-    private string? Find(string variable) => env.GetValueOrDefault(variable)?.Trim() is { Length: > 0 } value ? value : null;
-
-    private static bool IsTrue(string? text) => string.Equals(text, "true", StringComparison.OrdinalIgnoreCase);
+        "GZIP" => true,
+        "NONE" => false,
+        _ => null,
+    };
 
     private static bool HasScheme(string address) => address.Contains("://", StringComparison.Ordinal);
 
-    private static double ParseRatio(string text) =>
-        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double ratio) && ratio is >= 0 and <= 1
-            ? ratio
-            : throw new FlagFormatException("OTEL_TRACES_SAMPLER_ARG must be a number from 0 to 1");
+    private static bool HasDnsPrefix(string address) => address.StartsWith(DnsPrefix, StringComparison.OrdinalIgnoreCase);
 
-    /// <param name="scheme">For the form host:port. As in Go, an empty host is this machine.</param>
-    private static Uri ParseAddress(string name, string text, string scheme)
+    /// <param name="usesTls">Applies unless the text is a URL.</param>
+    private static Uri ParseAddress(string name, string text, bool usesTls, bool usesGrpc)
     {
         if (text.Contains('@', StringComparison.Ordinal))
         {
             throw new FlagFormatException($"{name} must not contain a user; pass credentials in {ForAllSignals}HEADERS");
         }
 
-        bool hasPort = text.LastIndexOf(':') is >= 0 and var colon && ushort.TryParse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture, out _);
-        string urlText = HasScheme(text) ? text : $"{scheme}://{(text.StartsWith(':') ? "localhost" : "")}{text}";
-        if (!(HasScheme(text) || hasPort) || !Uri.TryCreate(urlText, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https"))
+        string? urlText = usesGrpc && HasDnsPrefix(text) ? UrlOf(text[DnsPrefix.Length..], usesTls) : HasScheme(text) ? text : UrlOf(text, usesTls);
+        if (!Uri.TryCreate(urlText, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https"))
         {
             throw new FlagFormatException($"{name} must be host:port, or a URL that begins with http:// or https://");
         }
@@ -148,28 +213,11 @@ internal sealed class TracingRules(TracingOptions flags, IReadOnlyDictionary<str
         // Go connects to this machine for these addresses, and .NET refuses them.
         return url.Host is "0.0.0.0" or "[::]" ? new UriBuilder(url) { Host = "localhost" }.Uri : url;
     }
-}
 
-/// <summary>Where spans are sent, and which requests get one.</summary>
-internal sealed class ExportSettings(Uri endpoint, bool usesGrpc, double ratio, bool followsCaller)
-{
-    public Uri Endpoint => endpoint;
-
-    /// <summary>False for OTLP over HTTP.</summary>
-    public bool UsesGrpc => usesGrpc;
-
-    /// <summary>The sampled share of traces, from 0 to 1.</summary>
-    public double Ratio => ratio;
-
-    /// <summary>Whether the decision in a traceparent overrides <see cref="Ratio"/>.</summary>
-    public bool FollowsCaller => followsCaller;
-
-    /// <summary>May contain secrets.</summary>
-    public string? Headers { get; init; }
-
-    public int TimeoutMs { get; init; }
-
-    public bool IsCompressed { get; init; }
-
-    public bool HasCertificateFiles { get; init; }
+    /// <summary>Returns null unless the text is host:port. As in Go, an empty host is this machine.</summary>
+    private static string? UrlOf(string text, bool usesTls)
+    {
+        bool hasPort = text.LastIndexOf(':') is >= 0 and var colon && ushort.TryParse(text.AsSpan(colon + 1), CultureInfo.InvariantCulture, out _);
+        return hasPort && !HasScheme(text) ? $"{(usesTls ? "https" : "http")}://{(text.StartsWith(':') ? "localhost" : "")}{text}" : null;
+    }
 }

@@ -20,6 +20,16 @@ internal sealed class RequestSpans(ActivitySource source)
 
     private const string ErrorType = "error.type";
 
+    /// <summary>The names that gRPC's specification gives its status codes, by number.</summary>
+    private static readonly string[] StatusNames =
+    [
+        "OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS", "PERMISSION_DENIED",
+        "RESOURCE_EXHAUSTED", "FAILED_PRECONDITION", "ABORTED", "OUT_OF_RANGE", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS",
+        "UNAUTHENTICATED",
+    ];
+
+    public static string NameOf(StatusCode code) => (uint)code < StatusNames.Length ? StatusNames[(int)code] : "UNKNOWN";
+
     /// <summary>Starts a span that is named as in etcd, such as <c>etcdserverpb.KV/Put</c>.</summary>
     public Activity? StartRpc(string service, string method, IHeaderDictionary headers)
     {
@@ -27,6 +37,7 @@ internal sealed class RequestSpans(ActivitySource source)
         if (span is { IsAllDataRequested: true })
         {
             span.SetTag("rpc.system", "grpc").SetTag("rpc.service", service).SetTag("rpc.method", method);
+            span.SetTag("rpc.system.name", "grpc");
         }
 
         return span;
@@ -40,6 +51,9 @@ internal sealed class RequestSpans(ActivitySource source)
         if (span is { IsAllDataRequested: true })
         {
             span.SetTag("http.request.method", method).SetTag("http.route", route);
+
+            // Not the request's own text, which a client of HTTP/2 chooses freely.
+            span.SetTag("url.scheme", request.IsHttps ? Uri.UriSchemeHttps : Uri.UriSchemeHttp);
         }
 
         return span;
@@ -53,7 +67,7 @@ internal sealed class RequestSpans(ActivitySource source)
             return;
         }
 
-        span.SetTag("rpc.grpc.status_code", (int)code);
+        span.SetTag("rpc.grpc.status_code", (int)code).SetTag("rpc.response.status_code", NameOf(code));
         if (code is StatusCode.Unknown or StatusCode.DeadlineExceeded or StatusCode.Unimplemented
             or StatusCode.Internal or StatusCode.Unavailable or StatusCode.DataLoss)
         {

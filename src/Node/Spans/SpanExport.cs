@@ -9,20 +9,20 @@ namespace WebEtcd.Node.Spans;
 
 /// <summary>
 /// Samples the spans of requests and sends them to a collector. A request only puts its span into a bounded queue, which drops spans when
-/// it is full. The library's own thread sends them.
+/// it is full. The library's own thread sends them, one batch at a time, and repeats a batch after a transient error.
 /// </summary>
 internal sealed partial class SpanExport : IDisposable
 {
     /// <summary>How long a stop waits for the last spans to be sent.</summary>
     private const int FlushMs = 800;
 
-    private const int MaxQueuedSpans = 65_536;
-    private const int MaxResponseBytes = 64 << 10;
+    private const string RetryVariable = "OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY";
     private const string ServiceName = "service.name";
     private const string InstanceId = "service.instance.id";
 
     private readonly ActivitySource _source = new(RequestSpans.SourceName);
-    private readonly ExportErrors _errors = new();
+    private readonly CollectorHandler? _handler;
+    private readonly LoggingExporter? _exporter;
     private readonly TracerProvider? _provider;
 
     /// <param name="tracing">Must have <see cref="TracingOptions.Export"/>.</param>
@@ -33,12 +33,15 @@ internal sealed partial class SpanExport : IDisposable
         string collector = $"{settings.Endpoint.GetLeftPart(UriPartial.Authority)} ({(settings.UsesGrpc ? "gRPC" : "HTTP")})";
         try
         {
-            var exporter = new LoggingExporter(OptionsOf(settings), _errors, new ExportLog(collector, time, logger));
+            EnableRetries();
+            _handler = new CollectorHandler(settings);
+            _exporter = new LoggingExporter(OptionsOf(settings, _handler), _handler, new ExportLog(collector, time, logger));
             _provider = Sdk.CreateTracerProviderBuilder()
                 .AddSource(RequestSpans.SourceName)
                 .SetResourceBuilder(ResourceOf(tracing, member))
                 .SetSampler(SamplerOf(settings))
-                .AddProcessor(QueueOf(exporter))
+                .AddProcessor(new BatchActivityExportProcessor(
+                    _exporter, settings.QueueSize, settings.DelayMs, maxExportBatchSize: settings.BatchSize))
                 .Build();
             string sampling = DescribeSampling(settings);
             LogStarted(logger, collector, sampling);
@@ -56,37 +59,36 @@ internal sealed partial class SpanExport : IDisposable
     public void Dispose()
     {
         // Without the shutdown, disposing would wait five seconds.
-        _provider?.Shutdown(FlushMs);
+        if (_provider?.Shutdown(FlushMs) == false)
+        {
+            _exporter?.LogAbandoned();
+        }
+
         _provider?.Dispose();
-        _errors.Dispose();
+        _exporter?.Dispose();
+        _handler?.Dispose();
         _source.Dispose();
     }
 
-    private static OtlpExporterOptions OptionsOf(ExportSettings settings)
+    /// <summary>The library's exporter takes this setting only from the environment. A value of the user's own stays.</summary>
+    private static void EnableRetries()
     {
-        var options = new OtlpExporterOptions
+        if (string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(RetryVariable)))
         {
-            Endpoint = settings.Endpoint,
-            Protocol = settings.UsesGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
-            Headers = settings.Headers,
-            TimeoutMilliseconds = settings.TimeoutMs,
-            Compression = settings.IsCompressed ? OtlpExportCompression.GZip : OtlpExportCompression.None,
-            MaxResponseSizeBytes = MaxResponseBytes,
-        };
-
-        // A proxy can neither carry gRPC without TLS nor reach this machine's loopback. Only the library's client has the certificate files.
-        bool isPlain = settings.Endpoint.Scheme == Uri.UriSchemeHttp;
-        if ((isPlain && settings.UsesGrpc) || (settings.Endpoint.IsLoopback && (isPlain || !settings.HasCertificateFiles)))
-        {
-            options.HttpClientFactory = () => new HttpClient(new SocketsHttpHandler { UseProxy = false })
-            {
-                Timeout = TimeSpan.FromMilliseconds(settings.TimeoutMs),
-                MaxResponseContentBufferSize = MaxResponseBytes,
-            };
+            Environment.SetEnvironmentVariable(RetryVariable, "in_memory");
         }
-
-        return options;
     }
+
+    private static OtlpExporterOptions OptionsOf(ExportSettings settings, CollectorHandler handler) => new()
+    {
+        Endpoint = settings.Endpoint,
+        Protocol = settings.UsesGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf,
+        Headers = settings.Headers,
+        TimeoutMilliseconds = settings.TimeoutMs,
+        Compression = settings.IsCompressed ? OtlpExportCompression.GZip : OtlpExportCompression.None,
+        MaxResponseSizeBytes = CollectorHandler.MaxResponseBytes,
+        HttpClientFactory = () => new HttpClient(handler, disposeHandler: false) { Timeout = TimeSpan.FromMilliseconds(settings.TimeoutMs) },
+    };
 
     /// <summary>Later attributes override earlier ones: defaults, then variables, then flags.</summary>
     private static ResourceBuilder ResourceOf(TracingOptions tracing, MemberOptions member)
@@ -112,15 +114,6 @@ internal sealed partial class SpanExport : IDisposable
         return settings.FollowsCaller ? new ParentBasedSampler(byRatio) : byRatio;
     }
 
-    private static BatchActivityExportProcessor QueueOf(BaseExporter<Activity> exporter)
-    {
-        // Reads the OTEL_BSP_* variables.
-        var queue = new BatchExportActivityProcessorOptions();
-        int queueSize = Math.Min(queue.MaxQueueSize, MaxQueuedSpans);
-        int batchSize = Math.Min(queue.MaxExportBatchSize, queueSize);
-        return new(exporter, queueSize, queue.ScheduledDelayMilliseconds, queue.ExporterTimeoutMilliseconds, batchSize);
-    }
-
     private static string DescribeSampling(ExportSettings settings)
     {
         string share = FormattableString.Invariant($"{settings.Ratio * 1_000_000:0} per million");
@@ -133,15 +126,22 @@ internal sealed partial class SpanExport : IDisposable
     [LoggerMessage(Level = LogLevel.Warning, Message = "Distributed tracing stays off, because an OTEL_* variable cannot be used: {Cause}")]
     private static partial void LogNotStarted(ILogger logger, string cause);
 
-    private sealed class LoggingExporter(OtlpExporterOptions options, ExportErrors errors, ExportLog log) : OtlpTraceExporter(options)
+    private sealed class LoggingExporter(OtlpExporterOptions options, CollectorHandler handler, ExportLog log) : OtlpTraceExporter(options)
     {
         public override ExportResult Export(in Batch<Activity> activityBatch)
         {
-            // An earlier event is not the cause of this export's failure.
-            errors.TakeLast();
-            ExportResult result = base.Export(activityBatch);
-            log.OnExported(result == ExportResult.Success, errors.TakeLast());
+            handler.ForgetCause();
+            ExportResult result;
+            using (log.WatchExport(() => handler.Cause))
+            {
+                result = base.Export(activityBatch);
+            }
+
+            log.OnExported(result == ExportResult.Success, handler.Cause);
             return result;
         }
+
+        /// <summary>The process ends before the library gives up on the running export.</summary>
+        public void LogAbandoned() => log.OnExported(hasSucceeded: false, handler.Cause);
     }
 }

@@ -20,6 +20,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Spans;
 
 /// <summary>The spans of a whole member's APIs, as a listener gets them that samples all.</summary>
+[Collection(TracedNode.Collection)]
 public sealed class RequestSpansTests : IAsyncLifetime
 {
     private const string Trace = "0af7651916cd43dd8448eb211c80319c";
@@ -92,6 +93,10 @@ public sealed class RequestSpansTests : IAsyncLifetime
         Assert.Equal((Trace, Caller), (span.TraceId.ToString(), span.ParentSpanId.ToString()));
         Assert.Contains(span.Events, step => step.Name == "WAL sync");
         Assert.Contains(span.Events, step => step.Name == "apply");
+        string tags = api == "REST"
+            ? "http.request.method=PUT http.route=/api/v1/keys/{key} url.scheme=http http.response.status_code=200"
+            : "rpc.system=grpc rpc.service=etcdserverpb.KV rpc.method=Put rpc.system.name=grpc rpc.grpc.status_code=0 rpc.response.status_code=OK";
+        Assert.Equal(tags, string.Join(' ', span.TagObjects.Select(tag => $"{tag.Key}={tag.Value}")));
     }
 
     [Fact]
@@ -107,6 +112,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
         Assert.Equal(404, rest.GetTagItem("http.response.status_code"));
         Assert.Equal("key_not_found", rest.GetTagItem("error.type"));
         Assert.All([gateway, grpc], span => Assert.Equal(3, span.GetTagItem("rpc.grpc.status_code")));
+        Assert.All([gateway, grpc], span => Assert.Equal("INVALID_ARGUMENT", span.GetTagItem("rpc.response.status_code")));
     }
 
     [Fact]
@@ -152,6 +158,18 @@ public sealed class RequestSpansTests : IAsyncLifetime
         using Activity span = new RequestSpans(_source).StartRpc("service", "method", headers)!;
 
         Assert.Equal((continues, keepsState), (span.TraceId.ToString() == Trace, span.TraceStateString is not null));
+    }
+
+    [Theory]
+    [InlineData("https", "https")]
+    [InlineData(Secret, "http")]
+    public void The_scheme_is_one_of_two_words(string sent, string recorded)
+    {
+        DefaultHttpContext http = new() { Request = { Method = "GET", Scheme = sent } };
+
+        using Activity span = new RequestSpans(_source).StartRest("route", http.Request)!;
+
+        Assert.Equal(recorded, span.GetTagItem("url.scheme"));
     }
 
     [Fact]

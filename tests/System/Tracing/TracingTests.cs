@@ -17,6 +17,7 @@ public sealed class TracingTests : IDisposable
     private const string Enable = "--enable-distributed-tracing";
     private const string SampleAll = "--distributed-tracing-sampling-rate=1000000";
     private const string Failure = "so they are dropped";
+    private const string ShortTimeout = "OTEL_EXPORTER_OTLP_TIMEOUT=500";
     private const string Secret = "hunter2";
 
     private readonly TestDirectory _directory = new();
@@ -100,11 +101,12 @@ public sealed class TracingTests : IDisposable
     [InlineData("OTEL_EXPORTER_OTLP_CERTIFICATE=/missing.pem", "Distributed tracing stays off")]
     [InlineData("OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY=true", "Distributed tracing stays off")]
     [InlineData("OTEL_BSP_MAX_QUEUE_SIZE=2000000000", Failure)]
-    [InlineData($"OTEL_EXPORTER_OTLP_HEADERS=Date={Secret}", Failure)]
+    [InlineData("OTEL_BSP_EXPORT_TIMEOUT=-1", Failure)]
+    [InlineData($"OTEL_EXPORTER_OTLP_HEADERS=Date={Secret}", "Distributed tracing stays off")]
     public async Task A_variable_that_the_library_refuses_does_not_stop_the_node(string variable, string warning)
     {
         string address = $"--distributed-tracing-address=https://127.0.0.1:{LoopbackPorts.Free()}";
-        await using ServerNode node = await StartAsync([variable], Enable, SampleAll, address);
+        await using ServerNode node = await StartAsync([ShortTimeout, variable], Enable, SampleAll, address);
 
         await PutManyAsync(node);
 

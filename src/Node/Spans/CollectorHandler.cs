@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Net;
+using System.Security.Authentication;
+using WebEtcd.Node.Options;
+using WebEtcd.Shared.Errors;
+
+namespace WebEtcd.Node.Spans;
+
+/// <summary>
+/// Sends each attempt of an export, and keeps the cause of a failure. Over gRPC, the library repeats neither after a failed name lookup
+/// or a broken connection, nor after a proxy's 503. So this handler reports those as the status UNAVAILABLE, as a gRPC client does.
+/// </summary>
+internal sealed class CollectorHandler(ExportSettings settings) : DelegatingHandler(CreateTransport(settings))
+{
+    public const int MaxResponseBytes = 64 << 10;
+
+    private const string GrpcStatus = "grpc-status";
+
+    private readonly ExportCauses _causes = new(settings);
+    private volatile string? _cause;
+
+    /// <summary>Why the last attempt since <see cref="ForgetCause"/> has failed, or else that the collector is silent.</summary>
+    public string Cause => _cause ?? ExportCauses.NoResponse;
+
+    public void ForgetCause() => _cause = null;
+
+    /// <summary>The library sends OTLP over HTTP synchronously, on its own thread.</summary>
+    protected override HttpResponseMessage Send(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        SendAsync(request, cancellationToken).GetAwaiter().GetResult();
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        HttpResponseMessage? response = null;
+        try
+        {
+            response = await base.SendAsync(request, cancellationToken);
+            if (!response.IsSuccessStatusCode)
+            {
+                return Refuse(response);
+            }
+
+            // Trailers follow the body.
+            await response.Content.LoadIntoBufferAsync(MaxResponseBytes, cancellationToken);
+            if (settings.UsesGrpc)
+            {
+                bool hasStatus = int.TryParse(FindHeader(response, GrpcStatus), CultureInfo.InvariantCulture, out int code);
+                StatusCode? status = hasStatus ? (StatusCode)code : null;
+                _cause = status == StatusCode.Ok ? null : _causes.OfGrpcStatus(status, FindHeader(response, "grpc-message"));
+            }
+
+            return response;
+        }
+        catch (Exception error) when (error is HttpRequestException or IOException)
+        {
+            response?.Dispose();
+            cancellationToken.ThrowIfCancellationRequested();
+            _cause = _causes.OfError(error);
+            return IsPermanent(error) ? new HttpResponseMessage(HttpStatusCode.BadRequest) : Unavailable();
+        }
+        catch (OperationCanceledException)
+        {
+            response?.Dispose();
+            throw;
+        }
+    }
+
+    private static SocketsHttpHandler CreateTransport(ExportSettings settings) => new()
+    {
+        SslOptions = settings.UsesTls ? CollectorTls.Load(settings.Files) : new(),
+
+        // A proxy can neither carry gRPC without TLS nor reach this machine's loopback.
+        UseProxy = !settings.Endpoint.IsLoopback && (settings.UsesTls || !settings.UsesGrpc),
+    };
+
+    private static bool IsPermanent(Exception error) =>
+        error.InnerException is AuthenticationException
+        || error is HttpRequestException
+        {
+            HttpRequestError: HttpRequestError.VersionNegotiationError or HttpRequestError.ConfigurationLimitExceeded,
+        };
+
+    private static string? FindHeader(HttpResponseMessage response, string name) =>
+        response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? values) || response.Headers.TryGetValues(name, out values)
+            ? values.FirstOrDefault()
+            : null;
+
+    /// <summary>Drops the body, whose size or delay must not change what the status means.</summary>
+    private HttpResponseMessage Refuse(HttpResponseMessage response)
+    {
+        using (response)
+        {
+            _cause = _causes.OfHttpStatus(response.StatusCode);
+            bool isTransient = (int)response.StatusCode is 429 or 502 or 503 or 504;
+            return settings.UsesGrpc && isTransient
+                ? Unavailable()
+                : new HttpResponseMessage(response.StatusCode) { Headers = { RetryAfter = response.Headers.RetryAfter } };
+        }
+    }
+
+    private HttpResponseMessage Unavailable() => settings.UsesGrpc
+        ? new HttpResponseMessage(HttpStatusCode.OK) { Headers = { { GrpcStatus, $"{(int)StatusCode.Unavailable}" } } }
+        : new HttpResponseMessage(HttpStatusCode.ServiceUnavailable);
+}
