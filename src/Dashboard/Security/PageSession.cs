@@ -99,7 +99,7 @@ internal static class PageSession
         http.Response.Cookies.Append(CookieOf(http), token, Options(http));
     }
 
-    /// <summary>Whether the browser has no login, or one that a sign-out has ended. A login that has expired does not count.</summary>
+    /// <summary>Whether the browser has no login, or one that a sign-out has ended. An expired or replaced login does not count.</summary>
     public static bool IsSignedOut(HttpContext http) =>
         TokenOf(http) is not { } token || http.RequestServices.GetService<ISignOutService>()?.IsSignedOut(token) == true;
 

@@ -24,6 +24,8 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
 
     public bool HasLeader => !reads.IsLeaderLost();
 
+    public static bool IsLocal(string token) => token.StartsWith(Prefix, StringComparison.Ordinal);
+
     /// <summary>Begins a session after the password was verified, and returns its token.</summary>
     public string Begin(User user)
     {
@@ -55,7 +57,7 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
     public void End(string token) => _sessions.TryRemove(FingerprintOf(token), out _);
 
     private Session? Find(string token, AuthState state) =>
-        token.StartsWith(Prefix, StringComparison.Ordinal)
+        IsLocal(token)
         && _sessions.TryGetValue(FingerprintOf(token), out Session? session)
         && !IsExpired(session)
         && state.FindUser(session.User)?.Password.ToStringUtf8() == session.PasswordHash

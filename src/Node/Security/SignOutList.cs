@@ -4,7 +4,7 @@ using WebEtcd.Shared.Protos.Tokens;
 namespace WebEtcd.Node.Security;
 
 /// <summary>
-/// The logins that have ended by a sign-out, in memory. Forgetting a token is not enough: a JWT is not stored,
+/// The logins that have ended by a sign-out or a new sign-in, in memory. Forgetting a token is not enough: a JWT is not stored,
 /// and a lookup would bring a simple token back from a member that has missed the sign-out. Thread-safe.
 /// </summary>
 internal sealed class SignOutList(TimeProvider time)
@@ -32,13 +32,21 @@ internal sealed class SignOutList(TimeProvider time)
 
     public bool Contains(string token) => _hasRows && FingerprintsOf(token).Any(_rows.ContainsKey);
 
+    /// <summary>Like <see cref="Contains"/>, but false for a login that a new sign-in has replaced.</summary>
+    public bool HasUserLeft(string token) =>
+        FingerprintsOf(token).Any(fingerprint => _rows.TryGetValue(fingerprint, out Row? row) && !row.IsReplaced);
+
     public void Add(IEnumerable<SignOutRow> rows)
     {
         lock (_gate)
         {
             foreach (SignOutRow row in rows)
             {
-                _rows.TryAdd(row.Fingerprint, new Row(row.Fingerprint, row.User, NowMs + row.RemainingMs, ++_lastNumber));
+                // A member of an earlier release passes rows on without the mark, and its copy may arrive first.
+                if (!_rows.TryGetValue(row.Fingerprint, out Row? known) || (row.IsReplaced && !known.IsReplaced))
+                {
+                    _rows[row.Fingerprint] = new Row(row.Fingerprint, row.User, NowMs + row.RemainingMs, row.IsReplaced, ++_lastNumber);
+                }
             }
 
             while (_rows.Count - MaxRows is > 0 and var excess)
@@ -72,7 +80,13 @@ internal sealed class SignOutList(TimeProvider time)
             var request = new SignOutsRequest();
             foreach (Row row in unsent.OrderBy(row => row.Number).Take(MaxRowsPerCall))
             {
-                request.Rows.Add(new SignOutRow { Fingerprint = row.Fingerprint, User = row.User, RemainingMs = row.ExpiresMs - nowMs });
+                request.Rows.Add(new SignOutRow
+                {
+                    Fingerprint = row.Fingerprint,
+                    User = row.User,
+                    RemainingMs = row.ExpiresMs - nowMs,
+                    IsReplaced = row.IsReplaced,
+                });
                 position = row.Number;
             }
 
@@ -88,5 +102,5 @@ internal sealed class SignOutList(TimeProvider time)
         }
     }
 
-    private sealed record Row(string Fingerprint, string User, long ExpiresMs, long Number);
+    private sealed record Row(string Fingerprint, string User, long ExpiresMs, bool IsReplaced, long Number);
 }

@@ -34,29 +34,7 @@ internal sealed class SignOutService(
     /// <summary>For each member, the position in this member's list up to which it has confirmed the rows.</summary>
     private readonly ConcurrentDictionary<ulong, (ulong ListId, long Position)> _confirmed = new();
 
-    public async Task SignOutAsync(string token)
-    {
-        sessions.End(token);
-
-        // Only valid tokens get a row, so that a caller without a login cannot fill the list.
-        if (list.Contains(token) || await tokens.ReadAsync(token, revision: 0, CancellationToken.None) is not { } owner)
-        {
-            return;
-        }
-
-        TimeSpan life = options.AuthToken.SignMethod is null
-            ? TimeSpan.FromSeconds(options.AuthTokenTtlSeconds)
-            : options.AuthToken.TimeToLive;
-        long remainingMs = (long)(life.TotalMilliseconds + ExtraRetention.TotalMilliseconds);
-        var request = new SignOutsRequest();
-        foreach (string fingerprint in SignOutList.FingerprintsOf(token))
-        {
-            request.Rows.Add(new SignOutRow { Fingerprint = fingerprint, User = owner.User, RemainingMs = remainingMs });
-        }
-
-        Answer(request);
-        await Task.WhenAll(findOthers().Select(member => SendAsync(member, request, CancellationToken.None)));
-    }
+    public Task SignOutAsync(string token) => EndAsync(token, isReplaced: false);
 
     public async Task<string> ReplaceAsync(string previous, string token)
     {
@@ -67,21 +45,26 @@ internal sealed class SignOutService(
 
         AuthState state = auth.State;
         string? kept = null;
-        if (await FindLoginAsync(previous, state) is { } old && (await FindLoginAsync(token, state))?.User == old.User)
+        bool isOtherUser = false;
+        if (await FindLoginAsync(previous, state) is { } old && await FindLoginAsync(token, state) is { } fresh)
         {
-            kept = tokens.Renew(previous, token) ?? (old.Revision >= state.Revision ? previous : null);
+            // Root's outdated JWT still manages users, so it must not outlive the sign-in that follows a new password.
+            bool isOutdated = old.Revision < Math.Max(state.Revision, fresh.Revision);
+            bool reachesFewerMembers = LocalSessions.IsLocal(previous) && !LocalSessions.IsLocal(token);
+            isOtherUser = old.User != fresh.User;
+            kept = isOtherUser || isOutdated || reachesFewerMembers ? null : tokens.Renew(previous, token) ?? previous;
         }
 
         // No later sign-out could end the login that the cookie loses. After a failover, another host's cookie still has it.
-        if (!SignOutList.FingerprintsOf(previous).Intersect(SignOutList.FingerprintsOf(token)).Any())
+        if (!AreOneLogin(previous, token))
         {
-            await SignOutAsync(kept is null ? previous : token);
+            await EndAsync(kept is null ? previous : token, isReplaced: !isOtherUser);
         }
 
         return kept ?? token;
     }
 
-    public bool IsSignedOut(string token) => list.Contains(token);
+    public bool IsSignedOut(string token) => list.HasUserLeft(token);
 
     public SignOutsResponse Answer(SignOutsRequest request)
     {
@@ -120,6 +103,35 @@ internal sealed class SignOutService(
         {
             await SendMissingAsync(stoppingToken);
         }
+    }
+
+    /// <summary>All local tokens have the same fingerprint, although each is its own login.</summary>
+    private static bool AreOneLogin(string first, string second) =>
+        !LocalSessions.IsLocal(first) && SignOutList.FingerprintsOf(first).Intersect(SignOutList.FingerprintsOf(second)).Any();
+
+    /// <param name="isReplaced">Until this method returns, the browser still sends the token. Its tabs must not take that for a sign-out.</param>
+    private async Task EndAsync(string token, bool isReplaced)
+    {
+        sessions.End(token);
+
+        // Only valid tokens get a row, so that a caller without a login cannot fill the list.
+        if (list.Contains(token) || await tokens.ReadAsync(token, revision: 0, CancellationToken.None) is not { } owner)
+        {
+            return;
+        }
+
+        TimeSpan life = options.AuthToken.SignMethod is null
+            ? TimeSpan.FromSeconds(options.AuthTokenTtlSeconds)
+            : options.AuthToken.TimeToLive;
+        long remainingMs = (long)(life.TotalMilliseconds + ExtraRetention.TotalMilliseconds);
+        var request = new SignOutsRequest();
+        foreach (string fingerprint in SignOutList.FingerprintsOf(token))
+        {
+            request.Rows.Add(new SignOutRow { Fingerprint = fingerprint, User = owner.User, RemainingMs = remainingMs, IsReplaced = isReplaced });
+        }
+
+        Answer(request);
+        await Task.WhenAll(findOthers().Select(member => SendAsync(member, request, CancellationToken.None)));
     }
 
     /// <summary>Returns null for a named token, whose limits make it another login than that of its user.</summary>

@@ -11,12 +11,13 @@ public interface ISignOutService
 
     /// <summary>
     /// Returns the token for a browser that has one login and gets another. For the same user, the previous login continues
-    /// with its tabs, and the other one ends. Otherwise the previous login ends.
+    /// with its tabs, and the other one ends. The previous login ends if it is another user's, if its JWT is outdated, or if it
+    /// began without a quorum and the new one did not.
     /// </summary>
     /// <param name="previous">The token of the browser, valid or not.</param>
     /// <param name="token">A valid token.</param>
     Task<string> ReplaceAsync(string previous, string token);
 
-    /// <summary>Whether a sign-out has ended the login of a token. False for one that has only expired.</summary>
+    /// <summary>Whether the user of a token has left. False for a login that has only expired, or that a newer login has replaced.</summary>
     bool IsSignedOut(string token);
 }

@@ -163,8 +163,6 @@ public sealed class JwtTests : IDisposable
         List<string> tokens = [(await node.LoginAsync("root", "rpw")).Token!];
         for (int i = 0; i < 2; i++)
         {
-            // This outdates the earlier tokens, with which root still manages users.
-            await node.AddUserAsync($"user{i}", "pw", new CallContext { Token = tokens[0] });
             tokens.Add(await signOuts.ReplaceAsync(tokens[^1], (await node.LoginAsync("root", "rpw")).Token!));
             Assert.Null(await node.PutAsync("k", new CallContext { Token = tokens[^1] }));
         }
@@ -173,7 +171,8 @@ public sealed class JwtTests : IDisposable
         string moved = (await node.LoginAsync("root", "rpw")).Token!;
         tokens.Add(await signOuts.ReplaceAsync(tokens[^1], tokens[0]));
         tokens.Add(await signOuts.ReplaceAsync(tokens[^1], moved));
-        Assert.True(signOuts.IsSignedOut(moved));
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await node.PutAsync("k", new CallContext { Token = moved }));
+        Assert.Null(await node.PutAsync("k", new CallContext { Token = tokens[0] }));
 
         Assert.DoesNotContain(tokens, signOuts.IsSignedOut);
         await signOuts.SignOutAsync(tokens[leaving]);
@@ -183,6 +182,28 @@ public sealed class JwtTests : IDisposable
         }
 
         Assert.False(signOuts.IsSignedOut(other.Token!));
+    }
+
+    [Fact]
+    public async Task A_sign_in_ends_all_tokens_of_an_outdated_login_which_does_not_look_signed_out()
+    {
+        await using AuthNode node = await StartNodeAsync();
+        ISignOutService signOuts = node.Get<ISignOutService>();
+        string first = (await node.LoginAsync("root", "rpw")).Token!;
+        string renewed = await signOuts.ReplaceAsync(first, (await node.LoginAsync("root", "rpw")).Token!);
+
+        // This outdates both tokens, with which root still manages users.
+        await node.AddUserAsync("ann", "pw", new CallContext { Token = first });
+        await node.AddUserAsync("bob", "pw", new CallContext { Token = renewed });
+        CallContext fresh = await node.LoginAsync("root", "rpw");
+        Assert.Equal(fresh.Token, await signOuts.ReplaceAsync(renewed, fresh.Token!));
+
+        Assert.Null(await node.PutAsync("k", fresh));
+        foreach (string token in (string[])[first, renewed])
+        {
+            EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => node.AddUserAsync("eve", "pw", new CallContext { Token = token }));
+            Assert.Equal((EtcdErrors.InvalidAuthToken, false), (refusal.Error, signOuts.IsSignedOut(token)));
+        }
     }
 
     [Theory]

@@ -7,6 +7,7 @@ using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Tokens;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine.Auth;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
@@ -103,7 +104,60 @@ public sealed class SignOutTests : IAsyncLifetime
         CallContext second = await _node.LoginAsync(user, password);
         Assert.Equal(continues ? first.Token : second.Token, await signOuts.ReplaceAsync(first.Token!, second.Token!));
         Assert.Equal(continues ? null : EtcdErrors.InvalidAuthToken, await _node.PutAsync("k", first));
-        Assert.Equal((!continues, continues), (signOuts.IsSignedOut(first.Token!), signOuts.IsSignedOut(second.Token!)));
+        Assert.Equal(continues, _node.Get<SignOutList>().Contains(second.Token!));
+        Assert.Equal((!continues, false), (signOuts.IsSignedOut(first.Token!), signOuts.IsSignedOut(second.Token!)));
+    }
+
+    [Theory]
+    [InlineData(true, false, false)]
+    [InlineData(true, true, true)]
+    [InlineData(false, true, true)]
+    public async Task A_session_without_a_quorum_never_displaces_one_for_all_members(bool isPreviousLocal, bool isNewLocal, bool continues)
+    {
+        AuthState state = _node.Runtime.State.Machine.Auth.State;
+        LocalSessions sessions = _node.Get<LocalSessions>();
+        string previous = await LogInAsync(isPreviousLocal);
+        string token = await LogInAsync(isNewLocal);
+
+        Assert.Equal(continues ? previous : token, await _members[0].ReplaceAsync(previous, token));
+
+        Assert.Null(sessions.NameOf(continues ? token : previous, state));
+        Assert.Null(await _node.GetAsync("k", new CallContext { Token = continues ? previous : token, IsFromPage = true }));
+        Assert.Equal((false, 0), (_members[0].IsSignedOut(previous), _calls));
+
+        async Task<string> LogInAsync(bool isLocal) =>
+            isLocal ? sessions.Begin(state.FindUser("root")!) : (await _node.LoginAsync("root", "rpw")).Token!;
+    }
+
+    [Fact]
+    public async Task Without_a_quorum_another_user_still_ends_the_previous_session()
+    {
+        AuthState state = _node.Runtime.State.Machine.Auth.State;
+        LocalSessions sessions = _node.Get<LocalSessions>();
+        string root = sessions.Begin(state.FindUser("root")!);
+        string alice = sessions.Begin(state.FindUser("alice")!);
+
+        Assert.Equal(alice, await _members[0].ReplaceAsync(root, alice));
+
+        Assert.Equal((null, "alice"), (sessions.NameOf(root, state), sessions.NameOf(alice, state)));
+    }
+
+    [Fact]
+    public async Task A_replaced_login_looks_signed_out_on_no_member()
+    {
+        string named = (await _node.CreateTokenAsync("alice")).Secret;
+        string login = (await _node.LoginAsync("alice", "apw")).Token!;
+        _down = 2;
+        await _members[0].ReplaceAsync(login, named);
+
+        // A member of an earlier release passes the row on without its mark, before and after the others do.
+        _lists[2].Add([RowOf(login, "alice")]);
+        _down = null;
+        await SendAsync(1);
+        _lists[2].Add([RowOf(login, "alice")]);
+
+        Assert.All(_lists, list => Assert.True(list.Contains(login)));
+        Assert.All(_members, member => Assert.False(member.IsSignedOut(login)));
     }
 
     [Fact]
@@ -114,7 +168,7 @@ public sealed class SignOutTests : IAsyncLifetime
         string login = (await _node.LoginAsync("alice", "apw")).Token!;
         Assert.Equal(login, await signOuts.ReplaceAsync(named, login));
         Assert.Equal(named, await signOuts.ReplaceAsync(login, named));
-        Assert.True(signOuts.IsSignedOut(login));
+        Assert.True(_node.Get<SignOutList>().Contains(login));
     }
 
     [Fact]

@@ -64,12 +64,9 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
             "/v3/auth/user/add", new { name = "bob", password = "b" }, TestContext.Current.CancellationToken);
 
         await Expect(window.Page.Locator("#ended")).ToContainTextAsync("because users or roles have changed");
+        await ExpectStatusAsync(cluster.Members[0], token, HttpStatusCode.OK);
         await ClusterUsers.SignInAsync(window.Page);
         await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("old");
-
-        // The outdated token belongs to the same login.
-        await ExpectStatusAsync(cluster.Members[0], token, HttpStatusCode.OK);
-        await ClickAsync(window, "Sign out");
         await ExpectStatusAsync(cluster.Members[0], token, HttpStatusCode.Unauthorized);
     }
 
@@ -128,8 +125,41 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
 
         await (signsOut ? ClickAsync(tab, "Sign out") : ClickAsync(window, "Done"));
         await Expect(page.Locator("h1")).ToHaveTextAsync(signsOut ? "Sign in" : "Signed in");
+    }
 
-        static bool IsSessionCheck(IRequest request) => request.ResourceType == "fetch" && request.Url.EndsWith("/ui/login", StringComparison.Ordinal);
+    [Fact]
+    public async Task A_new_password_stays_while_a_sign_in_waits_for_a_paused_member()
+    {
+        await using ServerCluster cluster = Prepare(size: 3, usesJwt: true);
+        await StartAsync(cluster);
+        ClusterMember leader = await cluster.LeaderAsync();
+        ClusterMember[] followers = [.. cluster.Members.Where(member => member != leader)];
+        await using Window window = await chromium.OpenAsync(new Uri(followers[0].Ports.ClientUrl));
+        IPage page = window.Page;
+        await page.GotoAsync("/ui/keys?prefix=/a/");
+        await ClusterUsers.SignInAsync(page);
+        string outdated = await TokenOfAsync(window);
+        await ClickAsync(window, "Share…");
+        await page.Locator("input[name=share-person]").FillAsync("bob");
+        await page.RunAndWaitForRequestFinishedAsync(() => ClickAsync(window, "Share"), new() { Predicate = IsSessionCheck });
+
+        // This sign-in never delivers its cookie, so the browser stays as it is during the wait, for any number of checks.
+        await followers[1].PauseAsync();
+        using HttpClient http = new(new SocketsHttpHandler { UseCookies = false, AllowAutoRedirect = false });
+        http.DefaultRequestHeaders.Add("Cookie", string.Join("; ", (await page.Context.CookiesAsync()).Select(each => $"{each.Name}={each.Value}")));
+        using FormUrlEncodedContent form = new([new("name", "root"), new("password", ClusterUsers.Password)]);
+        Task signIn = http.PostAsync(new Uri(leader.Ports.ClientUrl + "/ui/login"), form, TestContext.Current.CancellationToken);
+        await ExpectStatusAsync(followers[0], outdated, HttpStatusCode.Unauthorized);
+
+        // The first check may have begun earlier, and the third begins only if the second has left the dialog open.
+        for (int check = 0; check < 3; check++)
+        {
+            await page.WaitForRequestFinishedAsync(new() { Predicate = IsSessionCheck });
+        }
+
+        await Expect(page.Locator("dialog[open]")).ToContainTextAsync("It is not shown again.");
+        await signIn;
+        await followers[1].ResumeAsync();
     }
 
     [Fact]
@@ -180,6 +210,9 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
         await window.GoAsync(KeyPage);
         await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("old");
     }
+
+    private static bool IsSessionCheck(IRequest request) =>
+        request.ResourceType == "fetch" && request.Url.EndsWith("/ui/login", StringComparison.Ordinal);
 
     private static Task ClickAsync(Window window, string button) =>
         window.Page.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
