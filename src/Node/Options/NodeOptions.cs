@@ -98,6 +98,8 @@ internal sealed class StorageOptions
     /// <summary>The quota for --quota-backend-bytes=0.</summary>
     public const long DefaultQuotaBytes = 2L * 1024 * 1024 * 1024;
 
+    public const long DefaultCatchUpEntries = 5000;
+
     public string DataDir { get; set; } = "";
 
     /// <summary>Directory of the write-ahead log; null to leave the log where it is.</summary>

@@ -173,7 +173,9 @@ internal static class TlsRules
                 yield return $"{flags} is given, but {url.OriginalString} is not encrypted.";
             }
 
-            if (!tls.RequiresCertificate && tls.AllowedCommonNames.Count + tls.AllowedHostnames.Count > 0)
+            // With a secret file, the client port asks for an optional certificate, and compares its names.
+            bool checksCertificates = tls.RequiresCertificate || (tls == options.ClientTls && tls.SecretFile is not null);
+            if (!checksCertificates && tls.AllowedCommonNames.Count + tls.AllowedHostnames.Count > 0)
             {
                 yield return $"The allowed names of certificates have no effect, since none is required: give --{prefix}client-cert-auth.";
             }

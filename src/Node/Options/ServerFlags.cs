@@ -147,9 +147,10 @@ internal static class ServerFlags
             "Take a snapshot after this many log entries, or earlier.",
             (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
         yield return new(
-            Section, "snapshot-catchup-entries", "5000",
-            "Log entries to keep after a snapshot for slow followers, if space allows.",
-            (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 1)) { Aliases = ["experimental-snapshot-catchup-entries"] };
+            Section, "snapshot-catchup-entries", $"{StorageOptions.DefaultCatchUpEntries}",
+            "Log entries to keep after a snapshot for slow followers, if space allows. 0 means the default.",
+            (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 0) is > 0 and var count ? count : StorageOptions.DefaultCatchUpEntries)
+        { Aliases = ["experimental-snapshot-catchup-entries"] };
         yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
         yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
         yield return new(

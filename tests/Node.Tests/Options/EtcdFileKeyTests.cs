@@ -67,6 +67,14 @@ public sealed class EtcdFileKeyTests
     }
 
     [Theory]
+    [InlineData("experimental-snapshot-catch-up-entries: 0", 5000L)]
+    [InlineData("snapshot-catchup-entries: 0", 5000L)]
+    [InlineData("experimental-snapshot-catch-up-entries: 1", 1L)]
+    [InlineData("experimental-snapshot-catch-up-entries: -1", null)]
+    public void Zero_catch_up_entries_mean_the_default(string yaml, long? entries) =>
+        Assert.Equal(entries, Parse(yaml).Options?.Storage.SnapshotCatchUpEntries);
+
+    [Theory]
     [InlineData("allowed-cn: ['Doe, Jane']", "a name with a comma")]
     [InlineData("allowed-cn: [app], allowed-hostname: [app.test]", "cannot be given together")]
     public void Allowed_names_that_could_admit_other_clients_than_in_etcd_are_refused(string section, string reason) =>

@@ -47,5 +47,16 @@ public sealed class PortRulesTests
         Assert.EndsWith($"give {missingFlag}.", Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--client-cert-allowed-cn=app", false)]
+    [InlineData("--client-cert-allowed-hostname=app.example", false)]
+    [InlineData("--peer-cert-allowed-cn=member", true)]
+    public void With_a_secret_file_the_client_port_compares_the_names_of_optional_certificates(string line, bool warns)
+    {
+        NodeOptions options = Parse(line).Options!;
+        options.ClientTls.SecretFile = options.PeerTls.SecretFile = "secret.pem";
+        Assert.Equal(warns, TlsRules.Warnings(options).Any(warning => warning.Contains("have no effect", StringComparison.Ordinal)));
+    }
+
     private static NodeOptionsResult Parse(string line) => NodeOptionsParser.Parse(line.Split(' '), new Dictionary<string, string?>());
 }
