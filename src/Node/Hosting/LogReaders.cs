@@ -25,14 +25,6 @@ internal sealed class LogReaders(bool isTerminal, Func<int, bool> isJournal)
     public ITextFormatter? FindFormatter(LogOptions options, int descriptor) =>
         options.IsFormatChosen ? null : isTerminal ? ShortLogFormatter.ForTerminal : isJournal(descriptor) ? ShortLogFormatter.ForJournal : null;
 
-    /// <summary>False if a program may read one of the outputs, such as a file.</summary>
-    public bool AreAllShort(LogOptions options) => LogTargets.Of(options).All(target => target switch
-    {
-        LogTargets.StandardOutput => FindFormatter(options, StandardOutput) is not null,
-        LogTargets.StandardError => FindFormatter(options, StandardError) is not null,
-        _ => false,
-    });
-
     /// <summary>On a terminal the banner comes first, so the events and settings before it are left out. The dashboard shows them.</summary>
     public bool Shows(LogOptions options, LogEvent line)
     {

@@ -1,11 +1,9 @@
-using System.Globalization;
 using Serilog;
 using Serilog.Configuration;
 using Serilog.Events;
 using Serilog.Extensions.Logging;
 using Serilog.Filters;
 using Serilog.Formatting;
-using Serilog.Formatting.Display;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Options;
 
@@ -56,9 +54,7 @@ internal static class LoggingSetup
 
     private static void AddOutput(LoggerSinkConfiguration sink, string output, LogOptions options)
     {
-        ITextFormatter formatter = options.Json
-            ? new JsonLogFormatter()
-            : new MessageTemplateTextFormatter("{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u4} {SourceContext} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
+        ITextFormatter formatter = options.Json ? new JsonLogFormatter() : new ConsoleLogFormatter();
         LogReaders readers = LogReaders.OfProcess;
         switch (output)
         {

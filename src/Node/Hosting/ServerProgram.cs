@@ -186,7 +186,7 @@ internal static partial class ServerProgram
         try
         {
             WebApplication app = builder.Build();
-            string configuration = readers.AreAllShort(options.Log) ? EffectiveText.OfSetOptions(options) : EffectiveText.Of(options);
+            string configuration = EffectiveText.ForLog(options);
             LogConfiguration(app.Logger, configuration);
             foreach (string warning in warnings)
             {

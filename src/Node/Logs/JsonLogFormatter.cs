@@ -1,7 +1,6 @@
 using System.Globalization;
 using Serilog.Events;
 using Serilog.Formatting;
-using Serilog.Formatting.Display;
 using Serilog.Formatting.Json;
 
 namespace WebEtcd.Node.Logs;
@@ -13,14 +12,13 @@ namespace WebEtcd.Node.Logs;
 internal sealed class JsonLogFormatter : ITextFormatter
 {
     private readonly JsonFormatter _fields = new(closingDelimiter: "", renderMessage: true, CultureInfo.InvariantCulture);
-    private readonly MessageTemplateTextFormatter _message = new("{Message:lj}", CultureInfo.InvariantCulture);
 
     public void Format(LogEvent logEvent, TextWriter output)
     {
         using StringWriter fields = new(CultureInfo.InvariantCulture);
         using StringWriter message = new(CultureInfo.InvariantCulture);
         _fields.Format(logEvent, fields);
-        _message.Format(logEvent, message);
+        MessageText.Write(logEvent, message);
         string json = fields.ToString();
         string time = logEvent.Timestamp.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'", CultureInfo.InvariantCulture);
         output.Write(json.AsSpan(0, json.LastIndexOf('}')));

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Serilog.Events;
 using Serilog.Formatting;
-using Serilog.Formatting.Display;
 
 namespace WebEtcd.Node.Logs;
 
@@ -9,8 +8,6 @@ namespace WebEtcd.Node.Logs;
 internal static class ShortLogFormatter
 {
     private const string EventTemplate = "{Kind}: {Text}";
-
-    private static readonly MessageTemplateTextFormatter s_message = new("{Message:lj}", CultureInfo.InvariantCulture);
 
     /// <summary>The journal adds the time, and takes the priority from the start of each line.</summary>
     public static ITextFormatter ForJournal { get; } = new Lines(static line => JournalPrefixOf(line.Level));
@@ -43,7 +40,7 @@ internal static class ShortLogFormatter
             }
             else
             {
-                s_message.Format(logEvent, text);
+                MessageText.Write(logEvent, text);
             }
 
             string prefix = prefixOf(logEvent);

@@ -31,8 +31,10 @@ internal static class EffectiveText
 {
     public static string Of(NodeOptions options) => Of(options.Effective());
 
-    /// <summary>Lists only the options that were set, without the defaults.</summary>
-    public static string OfSetOptions(NodeOptions options) =>
+    /// <summary>The defaults take several kilobytes, so only the debug level lists them.</summary>
+    public static string ForLog(NodeOptions options) => options.Log.Level <= LogLevel.Debug ? Of(options) : OfSetOptions(options);
+
+    private static string OfSetOptions(NodeOptions options) =>
         Of(options.Effective().Where(option => option.Origin != OptionOrigin.Default)) is { Length: > 0 } setOptions ? setOptions : "defaults";
 
     private static string Of(IEnumerable<EffectiveOption> options) =>

@@ -29,14 +29,6 @@ public sealed class LogReadersTests
     }
 
     [Fact]
-    public void A_file_is_never_taken_for_the_journal()
-    {
-        Assert.True(Journal.AreAllShort(Parse()));
-        Assert.False(Journal.AreAllShort(Parse("--log-outputs=node.log")));
-        Assert.False(Journal.AreAllShort(Parse("--log-outputs=stderr,stdout")));
-    }
-
-    [Fact]
     public void A_terminal_shows_no_routine_events_before_the_banner()
     {
         LogEvent routine = Event(LogEventLevel.Information, "n1 asks for pre-votes");

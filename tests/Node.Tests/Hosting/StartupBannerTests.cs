@@ -24,8 +24,9 @@ public sealed class StartupBannerTests
     [Fact]
     public void The_short_configuration_has_only_given_options()
     {
-        Assert.Equal("defaults", EffectiveText.OfSetOptions(Parse()));
-        Assert.Equal("name=a (flag)", EffectiveText.OfSetOptions(Parse("--name=a")));
+        Assert.Equal("defaults", EffectiveText.ForLog(Parse()));
+        Assert.Equal("name=a (flag)", EffectiveText.ForLog(Parse("--name=a")));
+        Assert.Contains("max-txn-ops=128 (default)", EffectiveText.ForLog(Parse("--log-level=debug")), StringComparison.Ordinal);
     }
 
     private static NodeOptions Parse(params string[] flags)

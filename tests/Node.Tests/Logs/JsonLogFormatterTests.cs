@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Serilog.Events;
+using Serilog.Formatting;
 using Serilog.Parsing;
 using WebEtcd.Node.Logs;
 
@@ -33,5 +34,26 @@ public sealed class JsonLogFormatterTests
         Assert.Equal(3, line.GetProperty("Properties").GetProperty("Count").GetInt32());
         Assert.EndsWith("has 3 keys", line.GetProperty("RenderedMessage").GetString(), StringComparison.Ordinal);
         Assert.EndsWith("disk\nfull", line.GetProperty("Exception").GetString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void No_format_quotes_the_values_in_a_message()
+    {
+        object?[] values = [DayOfWeek.Monday, new Uri("http://a:1"), TimeSpan.FromSeconds(2), DateTimeOffset.UnixEpoch, true, null, 1.5, 1.26];
+        MessageTemplate template = new MessageTemplateParser().Parse("{V0}: {V1} {V2} {V3} {V4} {V5} {V6} {V7:0.0} {{{Missing}");
+        IEnumerable<LogEventProperty> properties = values.Select((value, index) => new LogEventProperty($"V{index}", new ScalarValue(value)));
+        LogEvent line = new(DateTimeOffset.UnixEpoch, LogEventLevel.Information, exception: null, template, properties);
+        const string Message = "Monday: http://a:1/ 00:00:02 1970-01-01T00:00:00.0000000+00:00 true null 1.5 1.3 {{Missing}";
+
+        Assert.Equal(Message, JsonElement.Parse(Format(new JsonLogFormatter())).GetProperty("msg").GetString());
+        Assert.Equal($"1970-01-01 00:00:00.000 INFO  {Message}", Format(new ConsoleLogFormatter()));
+        Assert.Equal($"<6>{Message}", Format(ShortLogFormatter.ForJournal));
+
+        string Format(ITextFormatter formatter)
+        {
+            using StringWriter output = new();
+            formatter.Format(line, output);
+            return output.ToString().TrimEnd();
+        }
     }
 }

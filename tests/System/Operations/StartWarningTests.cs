@@ -18,4 +18,21 @@ public sealed class StartWarningTests
         Assert.Contains(lines, line => line.GetProperty("level").GetString() == "warn"
             && line.GetProperty("msg").GetString()!.StartsWith("--max-wals: ", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("info", "json")]
+    [InlineData("debug", "json")]
+    [InlineData("info", "console")]
+    public async Task The_start_lists_defaults_only_at_the_debug_level_and_quotes_no_event(string level, string format)
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has other lines");
+        using TestDirectory directory = new();
+        string[] flags = [$"--log-level={level}", $"--log-format={format}"];
+        await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"], flags);
+        Assert.Equal(0, await node.TerminateAsync());
+
+        Assert.Contains($"log-level={level} (flag)", node.Output, StringComparison.Ordinal);
+        Assert.Equal(level == "debug", node.Output.Contains("max-txn-ops=128 (default)", StringComparison.Ordinal));
+        Assert.Contains(format == "json" ? "\"msg\":\"NodeStarted: Member" : " NodeStarted: Member", node.Output, StringComparison.Ordinal);
+    }
 }
