@@ -213,7 +213,12 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
 
         if (options._until is { } until)
         {
-            options.Query["until"] = TextOf(TimeText.ResolveEnd(until.Text, until.Time, options._since, zone));
+            DateTimeOffset end = TimeText.ResolveEnd(until.Text, until.Time, options._since, zone);
+            options.Query["until"] = TextOf(end);
+            if (end != until.Time && ChangeListGaps.ExplainLaterEnd(end, now) is { } laterEnd)
+            {
+                options.Warnings.Add(laterEnd);
+            }
         }
 
         if (unknownZone is not null && options is { WritesJson: false, Errors.Count: 0 })

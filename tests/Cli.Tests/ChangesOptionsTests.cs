@@ -23,6 +23,14 @@ public sealed class ChangesOptionsTests
         Assert.Equal("2030-01-31T16:00:00.000Z", ChangesOptions.Parse([first, second], Now).Query["until"]);
 
     [Theory]
+    [InlineData("09:00", "The end is read as tomorrow, 2030-02-01 09:00:00 +02:00")]
+    [InlineData("30 Jan", "The end is read as 2031-01-30 00:00:00 +02:00")]
+    [InlineData("18:00", "")]
+    [InlineData("2030-02-01 09:00", "")]
+    public void An_end_that_moves_to_a_later_day_gets_a_warning(string until, string warning) =>
+        Assert.Equal(warning, string.Concat(ChangesOptions.Parse(["--since=10m", $"--until={until}"], Now).Warnings).Split('.')[0]);
+
+    [Theory]
     [InlineData("08:00", false)]
     [InlineData("31 Dec", false)]
     [InlineData("2029-12-31 04:00", false)]

@@ -13,6 +13,16 @@ public static class ChangeListGaps
         CultureInfo.InvariantCulture,
         $"Changes may be missing: the history before revision {compactRevision} has been compacted, which drops deletions and overwritten values.");
 
+    /// <summary>Says that the end of a period is on a later day than today, both at the offset of the end; null otherwise.</summary>
+    public static string? ExplainLaterEnd(DateTimeOffset end, DateTimeOffset now)
+    {
+        int days = (end.Date - now.ToOffset(end.Offset).Date).Days;
+        string time = end.Offset == TimeSpan.Zero
+            ? RevisionSearch.FormatUtc(end)
+            : end.ToString("yyyy-MM-dd HH:mm:ss zzz", CultureInfo.InvariantCulture);
+        return days > 0 ? $"The end is read as {(days == 1 ? "tomorrow, " : "")}{time}. For an earlier end, give its full date." : null;
+    }
+
     /// <summary>Says why the bounds of a query can match no change; null if they can, or if the page has changes.</summary>
     /// <param name="format">Formats the times; null for UTC.</param>
     public static string? ExplainEmptyRange(

@@ -145,6 +145,24 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
         Assert.NotEmpty(answer.Json.GetProperty("changes").EnumerateArray());
     }
 
+    [Theory]
+    [InlineData("until", "HH:mm", -3, true)]
+    [InlineData("to", "HH:mm", -3, true)]
+    [InlineData("until", "HH:mm", 3, false)]
+    [InlineData("until", "yyyy-MM-dd HH:mm", 21, false)]
+    public async Task An_end_that_is_read_as_tomorrow_gets_a_hint(string endName, string format, int hours, bool hasHint)
+    {
+        // In this zone it is about noon, so no day ends during the test.
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        DateTimeOffset time = now.AddHours(hours).ToOffset(TimeSpan.FromHours(12 - now.Hour));
+        string end = Uri.EscapeDataString(time.ToString(format + "zzz", CultureInfo.InvariantCulture));
+
+        Answer answer = await SendAsync($"GET changes?since=1h&{endName}={end}", "root");
+
+        Assert.NotEmpty(answer.Json.GetProperty("changes").EnumerateArray());
+        Assert.Equal(hasHint, answer.Text.Contains("The end is read as tomorrow", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Reversed_times_are_an_empty_range_although_they_mean_one_revision()
     {

@@ -35,7 +35,10 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
     /// <summary>Why the bounds of the list can match no change; null if they can.</summary>
     public string? EmptyRange { get; private set; }
 
-    /// <summary>The time zone of the times in <see cref="EmptyRange"/>.</summary>
+    /// <summary>Says that the list ends on a later day. A typed end gets its date before it reaches the address, so any such end counts.</summary>
+    public string? LaterEnd { get; private set; }
+
+    /// <summary>The time zone of the times in <see cref="EmptyRange"/> and <see cref="LaterEnd"/>.</summary>
     public LocalTime Zone { get; init; } = LocalTime.Utc;
 
     /// <summary>What the rows show of the values. Has no entry for a change whose values were not read.</summary>
@@ -140,6 +143,9 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             (NewChanges, Waiting) = (_page is null ? 0 : page.Changes.Count(change => change.Place.Revision > Revision), 0);
             (_page, Next, CompactRevision) = (page, page.Next, page.CompactRevision);
             EmptyRange = changes.ExplainEmptyRange(query, page, time.GetUtcNow(), moment => Zone.Format(moment, "yyyy-MM-dd HH:mm:ss"));
+            LaterEnd = query.UntilMs is { } untilMs
+                ? ChangeListGaps.ExplainLaterEnd(Zone.At(DateTimeOffset.FromUnixTimeMilliseconds(untilMs)), time.GetUtcNow())
+                : null;
             StartsAtOpenChange = startsAtOpenChange;
             IsOpenChangeMissing = address.Open is not null && open is null;
             Groups = rows.Group(page.Changes);

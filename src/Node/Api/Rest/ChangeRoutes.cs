@@ -57,7 +57,7 @@ internal sealed class ChangeRoutes(
 
     private async Task HandleAsync(RestCall call)
     {
-        ChangesQuery query = await ChangeParameters.ParseQueryAsync(call, revisions, time.GetUtcNow());
+        (ChangesQuery query, string? laterEnd) = await ChangeParameters.ParseQueryAsync(call, revisions, time.GetUtcNow());
         string accepted = call.Http.Request.Headers.Accept.ToString();
         if (call.Query.GetFlag("follow") || accepted.Contains(RestContent.EventStream, StringComparison.OrdinalIgnoreCase))
         {
@@ -79,6 +79,7 @@ internal sealed class ChangeRoutes(
             Partial = page.IsPartial ? true : null,
             Hint = NameHints.Join(
                 emptyRange,
+                laterEnd,
                 isCompacted ? ChangeListGaps.ExplainCompaction(page.CompactRevision) : null,
                 page.IsPartial ? ChangeListGaps.OnlyReadableKeys : null,
                 mayBeMisspelled ? await hints.ExplainMissingAsync(call.Key, call.IsPrefix, call.Context) : null),
@@ -131,8 +132,10 @@ internal static class ChangeParameters
     private const int DefaultLimit = 100;
     private const int MaxLimit = 1000;
 
+    /// <summary>Returns the query, and a hint if an end without a date has moved to a later day.</summary>
     /// <exception cref="ProblemException">A parameter is invalid.</exception>
-    public static async ValueTask<ChangesQuery> ParseQueryAsync(RestCall call, RevisionParameter revisions, DateTimeOffset now)
+    public static async ValueTask<(ChangesQuery Query, string? LaterEnd)> ParseQueryAsync(
+        RestCall call, RevisionParameter revisions, DateTimeOffset now)
     {
         QueryParameters query = call.Query;
         DateTimeOffset? since = TimeOf(query, "since", now);
@@ -140,14 +143,15 @@ internal static class ChangeParameters
 
         // Such an end is often in the future, where it has no revision yet.
         DateTimeOffset? movedTo = FindMovedEnd(query.GetText("to"), start, now);
-        DateTimeOffset? until = FindMovedEnd(query.GetText("until"), start, now) ?? TimeOf(query, "until", now);
+        DateTimeOffset? movedUntil = FindMovedEnd(query.GetText("until"), start, now);
+        DateTimeOffset? until = movedUntil ?? TimeOf(query, "until", now);
         if (movedTo is null && TimeOrNull(query.GetText("to"), now) is { } end && end < start)
         {
             // Without a write between them, both times mean the same revision, and the range would not look reversed.
             (since, until) = (start, end);
         }
 
-        return new ChangesQuery(call.Key, (int)(query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit))
+        ChangesQuery parsed = new(call.Key, (int)(query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit))
         {
             IsSingleKey = !call.IsPrefix,
             Contains = query.GetBytes("contains") ?? [],
@@ -163,6 +167,8 @@ internal static class ChangeParameters
             Kind = ParseWord(query, "kind", ChangeWords.KindOf, ChangeWords.OfKinds),
             Before = query.GetText("cursor") is { } cursor ? PlaceOf(cursor) : null,
         };
+        DateTimeOffset? movedEnd = ((DateTimeOffset?[])[movedUntil, movedTo]).Min();
+        return (parsed, movedEnd is { } moved ? ChangeListGaps.ExplainLaterEnd(moved, now) : null);
     }
 
     public static string TextOf(ChangePlace place) => string.Create(CultureInfo.InvariantCulture, $"{place.Revision}.{place.Ordinal}");

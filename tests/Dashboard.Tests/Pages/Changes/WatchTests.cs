@@ -130,6 +130,12 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("changes?until=2999-01-31", "The end is read as 2999-01-31 00:00:00 UTC")]
+    [InlineData("changes?until=now", "")]
+    public void A_list_says_that_it_ends_on_a_later_day(string address, string note) =>
+        Assert.Equal(note, string.Concat(Texts(Open(address), ".changes__gap")).Split('.')[0]);
+
+    [Theory]
     [InlineData("changes?since=2020-01-31T12:03Z", ".notice")]
     [InlineData("changes?until=5", ".notice")]
     [InlineData("changes", ".changes__gap")]
