@@ -43,7 +43,8 @@ internal sealed class TracedNode : IAsyncDisposable
         builder.Services.AddNode(options).AddApis(options);
         if (exportTime is not null)
         {
-            builder.Services.AddSingleton(p => new SpanExport(options.Tracing, options.Member, exportTime, p.GetRequiredService<ILogger<SpanExport>>()));
+            builder.Services.AddSingleton(p =>
+                new SpanExport(options.Tracing, options.Member, exportTime, p.GetRequiredService<ILogger<SpanExport>>()));
         }
 
         node._app = builder.Build();
