@@ -35,6 +35,7 @@ internal sealed class MemberServices
             new(PeerMethod.LeaseKeepAlive, Leases.AnswerKeepAliveAsync),
             new(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync),
             new(PeerMethod.Divergence, Reports.AnswerAsync),
+            new(PeerMethod.RemovalHandover, PeerCallServices.DecideRemovalHandover(runtime)),
             new(PeerMethod.HashKv, PeerCallServices.Hash(reader)),
         ];
     }

@@ -42,7 +42,8 @@ internal sealed record ConsensusParts(
     ConfChangeApplier ConfChanges,
     LogTimes Times,
     Divergence Divergence,
-    Resignation Resignation);
+    Resignation Resignation,
+    LeaderRemoval Removal);
 
 /// <summary>The connections to other members, and the parts that handle their messages, calls and snapshots.</summary>
 internal sealed record PeerParts(
@@ -390,7 +391,6 @@ internal sealed class NodeRuntime : IDisposable
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
         var removal = new LeaderRemoval(storage, options.Raft);
-        peerCalls.Add(PeerMethod.RemovalHandover, (_, _) => Task.FromResult(removal.Answer()));
         var loop = new RaftLoop(
             raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation, removal,
             clock, options.Raft.HeartbeatIntervalMs, OnTick);
@@ -406,7 +406,7 @@ internal sealed class NodeRuntime : IDisposable
             MemberNames = memberNames,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
             Consensus = new ConsensusParts(
-                state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation),
+                state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation, removal),
             Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller, tokenLookup),
             Clock = clock,
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),

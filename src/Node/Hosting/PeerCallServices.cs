@@ -23,6 +23,7 @@ internal static class PeerCallServices
     public static IServiceCollection AddPeerCalls(this IServiceCollection services) => services
         .AddPeerCall<IServiceProvider>(PeerMethod.Members, ListMembers)
         .AddPeerCall<ClusterService>(PeerMethod.MemberPromote, static cluster => cluster.AnswerPromoteAsync)
+        .AddPeerCall<NodeRuntime>(PeerMethod.RemovalHandover, DecideRemovalHandover)
         .AddPeerCall<ClusterFeatures>(PeerMethod.Features, static _ => Answering(static _ => ClusterFeatures.OwnNames))
         .AddPeerCall<LeaseService>(PeerMethod.LeaseKeepAlive, static leases => leases.AnswerKeepAliveAsync)
         .AddPeerCall<LeaseService>(PeerMethod.LeaseTimeToLive, static leases => leases.AnswerTimeToLiveAsync)
@@ -46,6 +47,8 @@ internal static class PeerCallServices
 
     public static PeerCallHandler Hash(StateReader reader) => async (request, cancellation) =>
         (await reader.HashKeptAsync(HashKVRequest.Parser.ParseFrom(request.Span).Revision, cancellation)).ToByteArray();
+
+    public static PeerCallHandler DecideRemovalHandover(NodeRuntime node) => Answering(_ => node.Consensus.Removal.Answer());
 
     private static PeerCallHandler ListMembers(IServiceProvider services)
     {

@@ -115,7 +115,8 @@ internal static class ServerFlags
             (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
             Section, "auto-leader-moves", "true",
-            "A leader may resign if it commits late, and hand over for a slow disk or for distance. Handovers before a stop or a removal always happen.",
+            "A leader may resign if it commits late, and hand over for a slow disk or for distance. "
+                + "It does not affect handovers before a stop or a removal.",
             (o, v) => o.Raft.AutoLeaderMoves = ParseBoolean(v)) { IsSwitch = true };
     }
 

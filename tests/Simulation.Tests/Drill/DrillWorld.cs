@@ -150,11 +150,10 @@ internal sealed class DrillWorld : JoinWorld
 
     protected override JoinChecks CreateChecks() => new Unchecked(this);
 
-    protected override JoinSettings SettingsOf(Pod pod)
-    {
-        JoinSettings settings = base.SettingsOf(pod);
-        return settings with { JoinUrls = !RunsWithJoin ? [] : IsTestCopy(pod) ? JoinRows.UrlsOf(settings.PeerUrls) : settings.JoinUrls };
-    }
+    protected override IEnumerable<string> JoinUrlsOf(Pod pod) =>
+        !RunsWithJoin ? []
+        : IsTestCopy(pod) ? [OwnUrlOf(pod)]
+        : base.JoinUrlsOf(pod);
 
     protected override void OnMemberStarted(Pod pod, MemberLife life)
     {

@@ -21,16 +21,18 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
 {
     private readonly JoinWorld _world;
     private readonly Pod _pod;
+    private readonly NodeOptions _options;
     private OpenedDataDirectory? _directory;
     private DamagedDirectory? _damaged;
 
     /// <summary>Answers on the peer port; null while that is closed.</summary>
     private IApplicant? _applicant;
 
-    public ApplicantProcess(JoinWorld world, Pod pod, JoinSettings settings)
+    public ApplicantProcess(JoinWorld world, Pod pod, NodeOptions options, JoinSettings settings)
     {
         _world = world;
         _pod = pod;
+        _options = options;
         Settings = settings;
         Threads = new MemberThreads(() => world.Scheduler.After(20, () => Member.Arrive(this, () => Enter(Threads!.RunWaiting))));
     }
@@ -58,7 +60,7 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
             ReadLoneMember = _world.Plant.ReadLoneMember,
             CreateUrlProbe = static _ => throw new NotSupportedException("A simulated pod names its peer URL."),
         };
-        MemberStart start = _pod.Start = new MemberStart(_world.OptionsOf(_pod, Settings), Settings, environment, NullLogger.Instance);
+        MemberStart start = _pod.Start = new MemberStart(_options, Settings, environment, NullLogger.Instance);
         Enter(() => Threads.Run(() => RunAsync(start)));
     }
 

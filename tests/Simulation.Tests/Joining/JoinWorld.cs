@@ -81,19 +81,6 @@ internal class JoinWorld : SimulatedWorld
         "--allow-insecure-listen",
     ];
 
-    /// <summary>The options by which a pod starts. With --join, pods differ only in their <see cref="JoinSettings"/>.</summary>
-    public NodeOptions OptionsOf(Pod pod, JoinSettings settings)
-    {
-        if (settings.RunsWithJoin)
-        {
-            return Options;
-        }
-
-        IEnumerable<Pod> members = pod.RunsAlone ? [pod] : pod.AddedTo ?? Pods.Take(pod.Size);
-        string state = pod.AddedTo is null ? "new" : "existing";
-        return NodeSizes.Parse([.. ClusterFlagsOf(pod, members), $"--initial-cluster-state={state}", $"--initial-cluster-token={Token}"]);
-    }
-
     public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
 
     public IMemberProbe ProbeOf(ApplicantProcess process, Pod pod) =>
@@ -120,7 +107,8 @@ internal class JoinWorld : SimulatedWorld
         }
 
         Trace.Add("starts", member.Id, (ulong)pod.Size, text: Addresses.AddressOf(member.Id));
-        var process = new ApplicantProcess(this, pod, SettingsOf(pod) with { ForcesCluster = pod.ForcesCluster });
+        NodeOptions options = OptionsOf(pod);
+        var process = new ApplicantProcess(this, pod, options, JoinSettings.Of(options) with { RepairRules = _plant.RepairRules });
         pod.ForcesCluster &= pod.KeepsForceFlag;
         member.Applicant = process;
         member.Time.Process = process;
@@ -309,17 +297,31 @@ internal class JoinWorld : SimulatedWorld
     private IJoinNetwork NetworkOf(IProcess process, Pod pod, JoinSettings settings) =>
         _plant.NetworkOf(new PodNetwork(this, process, pod, settings.Size), this);
 
-    protected virtual JoinSettings SettingsOf(Pod pod)
+    /// <summary>The URLs of --join; none if the pod runs without that flag.</summary>
+    protected virtual IEnumerable<string> JoinUrlsOf(Pod pod)
     {
-        string ownUrl = HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
         IEnumerable<string> names = Scenario.JoinsByService ? [Pod.ServiceName] : Pods.Take(pod.Size).Select(other => other.HostName);
-        Uri[] joinUrls = [.. names.Select(name => new Uri(HostAddresses.UrlOf(name)))];
-        var settings = new JoinSettings(NameOf(pod), [ownUrl], joinUrls, pod.Size, "token")
-        {
-            MaxLearners = Scenario.MaxLearners,
-            RepairRules = _plant.RepairRules,
-        };
-        return pod.RunsAlone ? settings with { JoinUrls = [], Size = 1 } : settings;
+        return pod.RunsAlone ? [] : names.Select(HostAddresses.UrlOf);
+    }
+
+    protected string OwnUrlOf(Pod pod) => HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
+
+    /// <summary>The options of a pod's next start, from which the node's own code derives its <see cref="JoinSettings"/>.</summary>
+    private NodeOptions OptionsOf(Pod pod)
+    {
+        IEnumerable<Pod> members = pod.RunsAlone ? [pod] : pod.AddedTo ?? Pods.Take(pod.Size);
+        string[] clusterFlags = string.Join(',', JoinUrlsOf(pod)) is { Length: > 0 } joinUrls
+            ?
+            [
+                $"--name={NameOf(pod)}", $"--initial-advertise-peer-urls={OwnUrlOf(pod)}", "--allow-insecure-listen",
+                $"--join={joinUrls}", $"--cluster-size={pod.Size}", "--initial-cluster-token=token",
+            ]
+            :
+            [
+                .. ClusterFlagsOf(pod, members),
+                $"--initial-cluster-state={(pod.AddedTo is null ? "new" : "existing")}", $"--initial-cluster-token={Token}",
+            ];
+        return NodeSizes.Parse([.. NodeSizes.FlagsOf(Settings, Scenario.MaxLearners), .. clusterFlags, $"--force-new-cluster={pod.ForcesCluster}"]);
     }
 
     /// <summary>Half of the starts get another address, which may be that of a pod that is down.</summary>

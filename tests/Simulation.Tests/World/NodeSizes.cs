@@ -23,7 +23,11 @@ internal static class NodeSizes
         "--max-learners", Text(maxLearners),
     ];
 
-    public static NodeOptions Parse(string[] flags) => NodeOptionsParser.Parse(flags, new Dictionary<string, string?>()).Options!;
+    public static NodeOptions Parse(string[] flags)
+    {
+        NodeOptionsResult parsed = NodeOptionsParser.Parse(flags, new Dictionary<string, string?>());
+        return parsed.Options ?? throw new ArgumentException(string.Join('\n', parsed.Errors), nameof(flags));
+    }
 
     /// <summary>For a storage without a node.</summary>
     public static Storage.StorageOptions Of(WorldSettings settings, bool runsInline = true) =>
