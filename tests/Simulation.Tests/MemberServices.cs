@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
@@ -13,6 +14,7 @@ using WebEtcd.StateMachine;
 namespace WebEtcd.Simulation.Tests;
 
 /// <summary>The product's own services, connected as a server connects them.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A simulated process ends without a shutdown, and its services hold no handles.")]
 internal sealed class MemberServices
 {
     private readonly CoreServices _core;

@@ -1,4 +1,3 @@
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;

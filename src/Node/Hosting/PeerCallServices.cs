@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
-using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Google.Protobuf;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;

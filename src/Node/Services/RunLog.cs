@@ -1,4 +1,3 @@
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Limits;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Memory;

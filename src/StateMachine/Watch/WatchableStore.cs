@@ -33,7 +33,6 @@ public sealed class WatchableStore
     internal Lock Gate => _gate;
 
     /// <param name="history">The history that watchers read if they start in the past or fall behind.</param>
-    /// <param name="options">Null for the defaults.</param>
     public WatchableStore(IEventHistory history, WatchOptions settings)
     {
         ArgumentNullException.ThrowIfNull(settings);

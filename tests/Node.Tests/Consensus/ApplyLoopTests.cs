@@ -7,7 +7,6 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Testing;
 using WebEtcd.Testing.State;
 
 namespace WebEtcd.Node.Tests.Consensus;

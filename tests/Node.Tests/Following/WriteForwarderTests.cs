@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Following;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Testing;

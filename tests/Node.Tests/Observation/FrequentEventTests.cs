@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Tests.Foundation;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Testing;

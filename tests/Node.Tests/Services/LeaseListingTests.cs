@@ -1,4 +1,3 @@
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Node.Tests.Testing;

@@ -1,5 +1,4 @@
 using WebEtcd.Shared.Protos;
-using WebEtcd.StateMachine.Watch;
 using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 

@@ -1,4 +1,3 @@
-using WebEtcd.StateMachine.Watch;
 using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 

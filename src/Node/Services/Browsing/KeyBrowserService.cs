@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;

@@ -1,4 +1,3 @@
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Services;

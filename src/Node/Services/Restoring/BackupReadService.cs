@@ -1,5 +1,4 @@
 using WebEtcd.Node.Backups;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Errors;

@@ -1,4 +1,3 @@
-using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Testing;
