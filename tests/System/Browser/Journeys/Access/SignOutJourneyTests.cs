@@ -131,8 +131,9 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
     public async Task A_new_password_stays_while_a_sign_in_waits_for_a_paused_member()
     {
         await using ServerCluster cluster = Prepare(size: 3, usesJwt: true);
-        await StartAsync(cluster);
+        await cluster.StartAsync();
         ClusterMember leader = await cluster.LeaderAsync();
+        await ClusterUsers.EnableAsync(leader);
         ClusterMember[] followers = [.. cluster.Members.Where(member => member != leader)];
         await using Window window = await chromium.OpenAsync(new Uri(followers[0].Ports.ClientUrl));
         IPage page = window.Page;
