@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Services.Locks;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -93,6 +94,27 @@ public sealed class QueueCleanupTests : IAsyncLifetime
         Assert.Equal("new", (await ReadAsync(Holder))?.Value.ToStringUtf8());
     }
 
+    [Theory]
+    [InlineData(true, "later")]
+    [InlineData(false, "delayed")]
+    public async Task A_delayed_change_of_the_value_replaces_a_later_one_only_if_its_client_still_waits(bool isCancelled, string expected)
+    {
+        await CampaignAsync(Holder, "first", CancellationToken.None);
+        var keys = new HeldValueChanges(_node.Keys);
+        var service = new ElectionService(_node.Get<LeaseQueue>(), _node.Get<LeaderObserver>(), keys);
+        using var end = new CancellationTokenSource();
+        var request = new CampaignRequest { Name = Name, Lease = Holder, Value = AuthNode.Bytes("delayed") };
+        Task delayed = service.CampaignAsync(request, new CallContext { Cancellation = end.Token }).AsTask().Soon();
+        await keys.Arrived.Task.Soon();
+
+        await (isCancelled ? end.CancelAsync() : Task.CompletedTask);
+        await CampaignAsync(Holder, "later", CancellationToken.None);
+        keys.Released.SetResult();
+
+        Assert.Equal(isCancelled, await Record.ExceptionAsync(() => delayed) is OperationCanceledException);
+        Assert.Equal(expected, (await ReadAsync(Holder))?.Value.ToStringUtf8());
+    }
+
     private long Revision => _node.Runtime.State.Machine.Kv.CurrentRevision;
 
     private static ByteString KeyOf(long lease) => AuthNode.Bytes($"q/{lease}");
@@ -107,4 +129,27 @@ public sealed class QueueCleanupTests : IAsyncLifetime
     private Task<CampaignResponse> CampaignAsync(long lease, string value, CancellationToken cancellation) => _node.Get<IElectionService>()
         .CampaignAsync(new CampaignRequest { Name = Name, Lease = lease, Value = AuthNode.Bytes(value) }, new CallContext { Cancellation = cancellation })
         .AsTask().Soon();
+
+    private sealed class HeldValueChanges(IKeyValueService keys) : IKeyValueService
+    {
+        public TaskCompletionSource Arrived { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Released { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
+        {
+            Arrived.TrySetResult();
+            await Released.Task;
+            return await keys.TxnAsync(request, context);
+        }
+
+        public ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => throw new NotSupportedException();
+
+        public ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context) => throw new NotSupportedException();
+
+        public ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) =>
+            throw new NotSupportedException();
+
+        public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => throw new NotSupportedException();
+    }
 }

@@ -29,13 +29,7 @@ internal static class CleanupRules
     }
 
     /// <summary>False once another call has taken the key over, and also if the key was deleted and created again.</summary>
-    private static Compare IsLastWriter(Candidate candidate) => new()
-    {
-        Key = candidate.Key,
-        Target = Compare.Types.CompareTarget.Mod,
-        Result = Compare.Types.CompareResult.Equal,
-        ModRevision = candidate.WrittenRevision,
-    };
+    private static Compare IsLastWriter(Candidate candidate) => LeaseQueue.ModifiedAt(candidate.Key, candidate.WrittenRevision);
 
     /// <summary>New keys join at the end, so a key that is not at the head now has never been held.</summary>
     private static RequestOp UnlessAtHead(Candidate candidate, RequestOp operation)

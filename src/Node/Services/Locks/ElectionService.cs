@@ -83,10 +83,7 @@ internal sealed class ElectionService(LeaseQueue queue, LeaderObserver observer,
         {
             if (candidate.Value != value)
             {
-                // An abandoned call must not replace the value of a later one. Once the write has begun, the cleanup needs its revision.
-                context.Cancellation.ThrowIfCancellationRequested();
-                ResponseHeader written = await ProclaimAsync(candidate.Key, candidate.Revision, lease, value, LeaseQueue.WithoutCancellation(context));
-                candidate = candidate with { WrittenRevision = written.Revision };
+                candidate = candidate with { WrittenRevision = await ChangeValueAsync(candidate, lease, value, context) };
             }
 
             // A client that already leads must not lose its leadership by campaigning again.
@@ -102,6 +99,33 @@ internal sealed class ElectionService(LeaseQueue queue, LeaderObserver observer,
         }
 
         throw new EtcdException(QueueErrors.ElectionSessionExpired);
+    }
+
+    /// <summary>
+    /// Writes the value of a repeated campaign, and returns that revision. The write ignores the cancellation, because the cleanup needs
+    /// its revision. It may be applied after the client has gone, so it must not replace the value of a later call.
+    /// </summary>
+    private async ValueTask<long> ChangeValueAsync(Candidate candidate, long lease, ByteString value, CallContext context)
+    {
+        for (long seenRevision = candidate.WrittenRevision; ;)
+        {
+            context.Cancellation.ThrowIfCancellationRequested();
+            var txn = new TxnRequest
+            {
+                Compare = { LeaseQueue.ModifiedAt(candidate.Key, seenRevision) },
+                Success = { new RequestOp { RequestPut = new PutRequest { Key = candidate.Key, Value = value, Lease = lease } } },
+                Failure = { new RequestOp { RequestRange = new RangeRequest { Key = candidate.Key, KeysOnly = true } } },
+            };
+            TxnResponse response = await kv.TxnAsync(txn, LeaseQueue.WithoutCancellation(context));
+            if (response.Succeeded)
+            {
+                return response.Header.Revision;
+            }
+
+            seenRevision = response.Responses[0].ResponseRange.Kvs is [var current] && current.CreateRevision == candidate.Revision
+                ? current.ModRevision
+                : throw new EtcdException(QueueErrors.NotLeader);
+        }
     }
 
     private async ValueTask<ResponseHeader> ProclaimAsync(ByteString key, long revision, long lease, ByteString value, CallContext context)

@@ -129,6 +129,14 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
         CreateRevision = revision,
     };
 
+    public static Compare ModifiedAt(ByteString key, long revision) => new()
+    {
+        Key = key,
+        Target = Compare.Types.CompareTarget.Mod,
+        Result = Compare.Types.CompareResult.Equal,
+        ModRevision = revision,
+    };
+
     public static CallContext WithoutCancellation(CallContext context) => new()
     {
         Token = context.Token,
