@@ -59,8 +59,11 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
 
     public KnownMember? RecordedOwn => RecordedMembers.FirstOrDefault(member => member.Id == MemberId);
 
-    /// <summary>Whether the member advertises none of the peer URLs that its data has for it.</summary>
-    public bool HasNewPeerUrls => AdvertisedPeerUrls.Count > 0 && RecordedOwn?.PeerUrls.Intersect(AdvertisedPeerUrls).Any() == false;
+    /// <summary>Whether the member advertises only peer URLs that cannot be other spellings of those in its data.</summary>
+    public bool HasNewPeerUrls => AdvertisedPeerUrls.Count > 0
+        && RecordedOwn?.PeerUrls.Any(recorded => AdvertisedPeerUrls.Any(url => PeerUrlSpelling.MayBeSame(recorded, url))) == false;
+
+    public bool HasRecordedPeerUrls => RecordedOwn?.PeerUrls.Intersect(AdvertisedPeerUrls).Any() == true;
 
     public MemberState WithMembers(IEnumerable<KnownMember> members) => this with { Members = [.. members], RecordedMembers = RecordedMembers };
 

@@ -185,7 +185,8 @@ internal sealed class RecoveryOptions
     {
         _ when Joins == true => [],
         { HasNewPeerUrls: true } => [RecoverySteps.Update(own, etcdctl)],
-        { AdvertisedPeerUrls: [], RecordedOwn: { } recorded } => [RecoverySteps.UpdateIfMoved(own with { PeerUrls = recorded.PeerUrls }, etcdctl)],
+        { HasRecordedPeerUrls: false, RecordedOwn: { } recorded } =>
+            [RecoverySteps.UpdateIfMoved(own with { PeerUrls = recorded.PeerUrls }, etcdctl)],
         _ => [],
     };
 
@@ -222,11 +223,18 @@ internal sealed class RecoveryOptions
         && !RecoveryRules.HasLeft(copy, _kept)
         && (IsKept(copy) || CopyRules.Contains(_kept, copy) || RecoveryRules.IsOnlyBehind(copy, _kept));
 
-    /// <summary>Without --join, the others dial a member's recorded URLs, and only a quorum can change these.</summary>
-    private bool IsCutOffByMove(DataCopy copy) => Quorum > 1
-        && copy.State is { HasNewPeerUrls: true, Joins: not true }
-        && !_facts.Copies.Where(other => !ReferenceEquals(other, copy))
-            .Any(other => other.State.Members.Any(row => row.Id == copy.State.MemberId && row.Answers));
+    /// <summary>
+    /// Without --join, the others dial a member's recorded URLs, and only a quorum can change these. Only a running member can show
+    /// that these URLs no longer work.
+    /// </summary>
+    private bool IsCutOffByMove(DataCopy copy)
+    {
+        DataCopy[] peers = [.. _facts.Copies.Where(other => other.Kind == CopyKind.Member && !ReferenceEquals(other, copy))];
+        return Quorum > 1
+            && copy.State is { HasNewPeerUrls: true, Joins: not true }
+            && peers.Length > 0
+            && !peers.Any(peer => peer.State.Members.Any(row => row.Id == copy.State.MemberId && row.Answers));
+    }
 
     private bool IsVoter(Place place) => RowOf(place) is { IsLearner: false };
 
@@ -242,7 +250,9 @@ internal sealed class RecoveryOptions
         // The address that has worked for doctor may be a tunnel, behind which the advertised one cannot be reached.
         IEnumerable<string> urls =
             serving.SelectMany(place => place.Copy!.Address.Length > 0 ? [place.Copy.Address] : place.Member.ClientUrls.Take(1));
-        string endpoints = string.Join(',', urls.Distinct());
+
+        // Without the flag, etcdctl would call its default address, which may be another cluster's.
+        string endpoints = string.Join(',', MisplacedData.HasNoPlace(_kept) ? ["CLIENT_URL"] : urls.Distinct());
         return endpoints.Length == 0 ? [.. _facts.EtcdctlFlags] : [$"--endpoints={endpoints}", .. _facts.EtcdctlFlags];
     }
 

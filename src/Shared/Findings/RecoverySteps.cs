@@ -203,7 +203,8 @@ public static class RecoverySteps
     public static RecoveryStep Update(KnownMember member, IReadOnlyList<string> etcdctl) => new(
         StepKind.Update,
         [member.Name],
-        $"When {member.Name} is serving, record its new peer URL, so that other members can reach it",
+        $"When {member.Name} is serving, record its new peer URL, so that other members can reach it. "
+            + "The URL is that of its --initial-advertise-peer-urls; if that flag is outdated, correct it and skip this step",
         Etcdctl(etcdctl, "member", "update", IdOf(member), $"--peer-urls={string.Join(',', member.PeerUrls)}"));
 
     /// <param name="member">Has the recorded peer URLs.</param>

@@ -9,7 +9,12 @@ public sealed class NewAddressTests
 {
     [Theory]
     [InlineData("https://new1:2380", "member update 1 --peer-urls=https://new1:2380", false)]
+    [InlineData("https://n1:2480", "member update 1 --peer-urls=https://n1:2480", false)]
+    [InlineData("https://n10:2380", "member update 1 --peer-urls=https://n10:2380", false)]
     [InlineData(null, "member update 1 --peer-urls=PEER_URL", true)]
+    [InlineData("https://10.0.0.1:2380", "member update 1 --peer-urls=PEER_URL", true)]
+    [InlineData("https://[fd00::1]:2380", "member update 1 --peer-urls=PEER_URL", true)]
+    [InlineData("https://N1.example.com:2380", "member update 1 --peer-urls=PEER_URL", true)]
     public void The_forced_member_gets_its_URL_before_a_member_is_added(string? advertised, string command, bool isConditional)
     {
         RecoveryStep[] steps = [.. Only(At(Member(1, 20), advertised)).Steps.SkipWhile(step => step.Kind != StepKind.Force)];
@@ -46,6 +51,14 @@ public sealed class NewAddressTests
         const string Add = "add n2 --learner --peer-urls=https://new2:2380";
         Assert.Equal(!isReached, option.Steps.Any(step => step.Command.EndsWith(Add, StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void Members_that_advertise_the_addresses_of_their_recorded_names_count_for_the_quorum() => Assert.Equal(
+        Remedy.Resume, Only(At(Member(1, 20), "https://10.0.0.1:2380"), At(Member(2, 20), "https://10.0.0.2:2380")).Remedy);
+
+    [Fact]
+    public void A_stopped_member_does_not_prove_that_a_moved_one_cannot_be_reached() => Assert.Equal(
+        Remedy.Resume, Only(At(Member(1, 20), "https://new1:2380"), Member(2, 20) with { Kind = CopyKind.Directory }).Remedy);
 
     [Theory]
     [InlineData("https://n1:2380", "--initial-advertise-peer-urls https://n1:2380")]

@@ -75,7 +75,8 @@ public sealed class LeaderRemovalTests
 
         Task<MemberRemoveResponse> removal = Remove(world, asked, removed: 1);
 
-        Assert.Null(removal.Exception);
+        // The simulation may end the removed member while it waits for its disk, before its caller continues.
+        Assert.True(removal.IsCompletedSuccessfully || (leader.IsOver && asked == 1 && !removal.IsCompleted));
         world.RunUntil(() => !world.Members[1].IsUp);
         Assert.Equal(term, leader.Raft.HardState.Term);
         ExpectAlone(world, survivor: 2);
