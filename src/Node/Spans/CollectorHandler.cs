@@ -15,6 +15,7 @@ internal sealed class CollectorHandler(ExportSettings settings) : DelegatingHand
     public const int MaxResponseBytes = 64 << 10;
 
     private const string GrpcStatus = "grpc-status";
+    private const string GrpcDetails = "grpc-status-details-bin";
 
     private readonly ExportCauses _causes = new(settings);
     private volatile string? _cause;
@@ -46,6 +47,7 @@ internal sealed class CollectorHandler(ExportSettings settings) : DelegatingHand
                 bool hasStatus = int.TryParse(FindHeader(response, GrpcStatus), CultureInfo.InvariantCulture, out int code);
                 StatusCode? status = hasStatus ? (StatusCode)code : null;
                 _cause = status == StatusCode.Ok ? null : _causes.OfGrpcStatus(status, FindHeader(response, "grpc-message"));
+                ExposeRetryDelay(response);
             }
 
             return response;
@@ -83,6 +85,25 @@ internal sealed class CollectorHandler(ExportSettings settings) : DelegatingHand
         response.TrailingHeaders.TryGetValues(name, out IEnumerable<string>? values) || response.Headers.TryGetValues(name, out values)
             ? values.FirstOrDefault()
             : null;
+
+    /// <summary>
+    /// An overloaded collector asks for a delay in the details of its status. gRPC servers send these in the headers and without
+    /// padding, but the library reads them only from the trailers, and only with padding.
+    /// </summary>
+    private static void ExposeRetryDelay(HttpResponseMessage response)
+    {
+        if (FindHeader(response, GrpcDetails) is { } details && FindHeader(response, GrpcStatus) is { } status)
+        {
+            SetTrailer(GrpcStatus, status);
+            SetTrailer(GrpcDetails, details.PadRight((details.Length + 3) / 4 * 4, '='));
+        }
+
+        void SetTrailer(string name, string value)
+        {
+            response.TrailingHeaders.Remove(name);
+            response.TrailingHeaders.TryAddWithoutValidation(name, value);
+        }
+    }
 
     /// <summary>Drops the body, whose size or delay must not change what the status means.</summary>
     private HttpResponseMessage Refuse(HttpResponseMessage response)

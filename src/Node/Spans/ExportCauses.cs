@@ -33,11 +33,16 @@ internal sealed class ExportCauses(ExportSettings settings)
 
     public string OfError(Exception error)
     {
+        if (error is HttpRequestException { HttpRequestError: HttpRequestError.ProxyTunnelError })
+        {
+            // The error's own text has the proxy's URL, with its password.
+            return "the proxy has not connected to the collector. Check HTTPS_PROXY, its credentials, and NO_PROXY";
+        }
+
         string advice = (error as HttpRequestException)?.HttpRequestError switch
         {
             HttpRequestError.NameResolutionError => "Check the collector's host name",
             HttpRequestError.ConnectionError => "Check that the collector runs at this address",
-            HttpRequestError.ProxyTunnelError => "Check HTTPS_PROXY and NO_PROXY",
             HttpRequestError.SecureConnectionError when IsRejectedCertificate(error) => "Check the host name and OTEL_EXPORTER_OTLP_CERTIFICATE",
             HttpRequestError.SecureConnectionError => $"If the collector has no TLS, give an http:// address. {OtherTls}",
             _ => $"{OtherProtocol}. {OtherTls}",

@@ -30,6 +30,17 @@ public sealed class ExportCausesTests
         await FindCauseAsync("grpc", $"http://127.0.0.1:{LoopbackPorts.Free()}"),
         StringComparison.Ordinal);
 
+    [Fact]
+    public void A_failed_tunnel_does_not_show_the_password_of_the_proxy()
+    {
+        var causes = new ExportCauses(TracingFlagsTests.Parse(["--enable-distributed-tracing"]).Options!.Tracing.Export!);
+
+        string cause = causes.OfError(new HttpRequestException(HttpRequestError.ProxyTunnelError, "proxy 'http://ann:hunter2@proxy/' failed"));
+
+        Assert.DoesNotContain("hunter2", cause, StringComparison.Ordinal);
+        Assert.Contains("HTTPS_PROXY", cause, StringComparison.Ordinal);
+    }
+
     private static async Task<string> FindCauseAsync(string protocol, string url)
     {
         string[] words = ["--enable-distributed-tracing", $"--distributed-tracing-address={url}", $"OTEL_EXPORTER_OTLP_PROTOCOL={protocol}"];

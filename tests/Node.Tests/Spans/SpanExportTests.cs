@@ -80,6 +80,7 @@ public sealed class SpanExportTests : IDisposable
 
     [Theory]
     [InlineData(true, "reset")]
+    [InlineData(true, "throttle")]
     [InlineData(true, "http 503")]
     [InlineData(false, "reset")]
     [InlineData(false, "http 429")]
@@ -98,6 +99,7 @@ public sealed class SpanExportTests : IDisposable
 
     [Theory]
     [InlineData(true, "grpc 16", "UNAUTHENTICATED (wrong key ***). Check the credentials")]
+    [InlineData(true, "grpc 8", "RESOURCE_EXHAUSTED")]
     [InlineData(false, "http 404", "HTTP status 404. Check the path")]
     public async Task A_permanent_error_drops_the_batch_and_names_its_cause(bool usesGrpc, string failure, string cause)
     {

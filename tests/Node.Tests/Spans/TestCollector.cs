@@ -55,7 +55,7 @@ internal sealed class TestCollector : IAsyncDisposable
         return collector;
     }
 
-    /// <summary>Makes the next attempt fail as a text says: "grpc 14", "http 503", "reset" or "silence".</summary>
+    /// <summary>Makes the next attempt fail as a text says: "grpc 14", "throttle", "http 503", "reset" or "silence".</summary>
     /// <param name="message">The message of a gRPC status.</param>
     public void FailNext(string failure, string message = "") => Failures.Enqueue(async http =>
     {
@@ -64,6 +64,10 @@ internal sealed class TestCollector : IAsyncDisposable
             case ["grpc", var code]:
                 http.Response.Headers.GrpcStatus = code;
                 http.Response.Headers.GrpcMessage = message;
+                break;
+            case ["throttle"]:
+                http.Response.Headers.GrpcStatus = "8";
+                http.Response.Headers["grpc-status-details-bin"] = Convert.ToBase64String(ThrottlingStatus()).TrimEnd('=');
                 break;
             case ["http", var status]:
                 http.Response.StatusCode = int.Parse(status, provider: null);
@@ -87,6 +91,14 @@ internal sealed class TestCollector : IAsyncDisposable
     public IEnumerable<ExportAttempt> AttemptsOf(byte[] traceId) => Attempts.Where(attempt => attempt.Body.AsSpan().IndexOf(traceId) >= 0);
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    /// <summary>A google.rpc.Status of RESOURCE_EXHAUSTED, with a RetryInfo of one second. Its length needs padding in Base64.</summary>
+    private static byte[] ThrottlingStatus()
+    {
+        byte[] retryInfo = [0x0A, 2, 0x08, 1];
+        byte[] any = [0x0A, 40, .. "type.googleapis.com/google.rpc.RetryInfo"u8, 0x12, (byte)retryInfo.Length, .. retryInfo];
+        return [0x08, 8, 0x1A, (byte)any.Length, .. any];
+    }
 
     private async Task ReceiveAsync(HttpContext http)
     {
