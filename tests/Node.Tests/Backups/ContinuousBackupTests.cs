@@ -153,6 +153,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         string state = Describe(member.Machine);
         Task compaction = member.CompactAsync(await member.PutAsync("key"));
         await Patience.UntilAsync(() => member.Backup.DelaysCompaction);
+        Assert.True(node.Get<CompactionWorker>().IsAwaitingBackup?.Invoke());
         await service.StartAsync(Cancellation);
         await compaction;
         await service.StopAsync(Cancellation);

@@ -61,6 +61,7 @@ public sealed class WiringTests : IDisposable
 
         MakeAll(builder.Services, app.Services);
 
+        Assert.Equal(variant == "secret file", app.Services.GetServices<IHostedService>().OfType<RootLogin>().Any());
         PeerMethod[] unanswered = variant switch
         {
             "join" => [PeerMethod.FollowProgress, PeerMethod.FollowCapacity],

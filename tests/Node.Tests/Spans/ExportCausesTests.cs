@@ -31,6 +31,14 @@ public sealed class ExportCausesTests
         StringComparison.Ordinal);
 
     [Fact]
+    public void A_response_without_a_gRPC_status_is_blamed_on_the_protocol()
+    {
+        var causes = new ExportCauses(TracingFlagsTests.Parse(["--enable-distributed-tracing"]).Options!.Tracing.Export!);
+
+        Assert.EndsWith("OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf", causes.OfGrpcStatus(null, null), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_failed_tunnel_does_not_show_the_password_of_the_proxy()
     {
         var causes = new ExportCauses(TracingFlagsTests.Parse(["--enable-distributed-tracing"]).Options!.Tracing.Export!);
