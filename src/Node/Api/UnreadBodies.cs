@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -9,8 +10,8 @@ namespace WebEtcd.Node.Api;
 /// </summary>
 internal static class UnreadBodies
 {
-    /// <summary>Lets the response reach its client, because an abort discards unsent bytes.</summary>
-    private static readonly TimeSpan AbortDelay = TimeSpan.FromSeconds(1);
+    /// <summary>Lets the response reach its client, because bytes that are not in the socket yet are discarded.</summary>
+    private static readonly TimeSpan CloseDelay = TimeSpan.FromSeconds(1);
 
     private static readonly object DrainKey = new();
 
@@ -56,17 +57,20 @@ internal static class UnreadBodies
         return Task.CompletedTask;
     }
 
-    /// <summary>Aborts a connection that is asked to close while Kestrel reads the rest of a body. Kestrel calls it from one thread at a time.</summary>
+    /// <summary>Closes a connection that is asked to close while Kestrel reads the rest of a body. Kestrel calls it from one thread at a time.</summary>
     private sealed class Drain
     {
         private readonly IConnectionLifetimeFeature _connection;
+        private readonly Socket? _socket;
         private readonly CancellationToken _closeRequested;
         private CancellationTokenRegistration _onCloseRequested;
-        private ITimer? _abort;
+        private ITimer? _timer;
+        private bool _isShutDown;
 
         public Drain(IFeatureCollection features)
         {
             _connection = features.GetRequiredFeature<IConnectionLifetimeFeature>();
+            _socket = features.Get<IConnectionSocketFeature>()?.Socket;
             _closeRequested = features.GetRequiredFeature<IConnectionLifetimeNotificationFeature>().ConnectionClosedRequested;
 
             // A connection that closes in order may still send a large response to a slow client.
@@ -79,16 +83,37 @@ internal static class UnreadBodies
                 this);
         }
 
-        public void Begin() => _onCloseRequested = _closeRequested.Register(AbortLater);
+        public void Begin() => _onCloseRequested = _closeRequested.Register(CloseLater);
 
         public void End()
         {
             // Waits for a running callback, so no timer starts afterwards.
             _onCloseRequested.Dispose();
-            _abort?.Dispose();
+            _timer?.Dispose();
         }
 
-        private void AbortLater() =>
-            _abort = TimeProvider.System.CreateTimer(_ => _connection.Abort(), state: null, AbortDelay, Timeout.InfiniteTimeSpan);
+        private void CloseLater() => _timer = TimeProvider.System.CreateTimer(_ => Close(), state: null, CloseDelay, CloseDelay);
+
+        /// <summary>
+        /// An abort resets the connection, and curl then fails to end its upload before it has read the response. So an abort follows
+        /// only if the orderly shutdown has not ended the connection.
+        /// </summary>
+        private void Close()
+        {
+            if (_socket is null || Interlocked.Exchange(ref _isShutDown, true))
+            {
+                _connection.Abort();
+                return;
+            }
+
+            try
+            {
+                _socket.Shutdown(SocketShutdown.Both);
+            }
+            catch (Exception error) when (error is SocketException or ObjectDisposedException)
+            {
+                // The connection has ended meanwhile.
+            }
+        }
     }
 }

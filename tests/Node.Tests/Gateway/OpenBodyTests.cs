@@ -62,6 +62,12 @@ public sealed class OpenBodyTests : IAsyncLifetime
 
         await Task.WhenAll(Requests.Zip(_connections, static (request, connection) => ReadUntilAsync(connection, request.Last)));
         await stop.Soon();
+
+        // A reset would make these reads fail, and curl would lose the line. Only Linux is known to end a read by a shutdown.
+        if (OperatingSystem.IsLinux())
+        {
+            await Task.WhenAll(_connections.Select(static connection => connection.CopyToAsync(Stream.Null))).Soon();
+        }
     }
 
     [Fact]
