@@ -19,7 +19,11 @@ internal static class MovedDataText
 
             // A lone survivor has no quorum at its old address either.
             bool hasPeers = plan.Facts.Copies.Count(other => other.State.ClusterId == state.ClusterId) > 1;
-            if (state is { HasNewPeerUrls: true, IsMisplaced: false, Joins: false, LeaderId: 0 } && hasPeers && !plan.IsHarmless)
+            bool isReached = plan.Facts.Copies.Any(
+                other => !ReferenceEquals(other, copy) && other.State.Members.Any(row => row.Id == state.MemberId && row.Answers));
+            bool mayHaveMoved = state is { AdvertisedPeerUrls.Count: > 0, HasRecordedPeerUrls: false, RecordedOwn: not null }
+                && (state.HasNewPeerUrls || !isReached);
+            if (mayHaveMoved && state is { IsMisplaced: false, Joins: false, LeaderId: 0 } && hasPeers && !plan.IsHarmless)
             {
                 yield return $"{copy.Name} advertises {string.Join(',', state.AdvertisedPeerUrls)}, but its cluster has recorded "
                     + $"{string.Join(',', state.RecordedOwn!.PeerUrls)}. If you can make it reachable there, do that first, "

@@ -110,6 +110,17 @@ public sealed class PlanTextTests
         Assert.DoesNotContain("advertises", Print([moved]), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_address_beside_a_recorded_name_is_mentioned_only_if_no_member_reaches_it(bool isReached)
+    {
+        DataCopy peer = Member(1, state => state with { Members = [Row(1), Row(2) with { Answers = isReached }, Row(3)] });
+        DataCopy other = Member(2, state => state with { AdvertisedPeerUrls = ["http://10.0.0.2:2380"], Joins = false });
+
+        Assert.Equal(!isReached, Print([peer, other]).Contains("n2 advertises http://10.0.0.2:2380", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_plan_says_to_which_member_it_has_assigned_a_foreign_directory()
     {
