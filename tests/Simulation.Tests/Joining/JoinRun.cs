@@ -209,7 +209,7 @@ internal sealed class JoinRun
 /// <summary>A seed has violated a rule. The message says which one, and how to run the seed again.</summary>
 internal sealed class JoinFailure(int seed, string test, JoinWorld world, Exception reason) : Exception(
     $"seed {seed}: {reason.Message}\n"
-    + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 dotnet test tests/Simulation.Tests -c Release --filter FullyQualifiedName~{test}\n"
+    + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 dotnet test tests/Simulation.Tests --filter FullyQualifiedName~{test}\n"
     + $"scenario: {world.Scenario}\n{string.Join('\n', world.Pods.Where(pod => pod.Host.Lives > 0))}",
     reason)
 {

@@ -5,7 +5,7 @@ internal sealed class SimulationFailure(int seed, WorldSettings settings, Simula
     : Exception(
         $"seed {seed}: {reason.Message}\n"
         + $"again with: WEBETCD_SIM_SEEDS={seed}-{seed} WEBETCD_SIM_TRACE=1 "
-        + $"dotnet test tests/Simulation.Tests -c Release --filter FullyQualifiedName~{settings.TestClass}\n"
+        + $"dotnet test tests/Simulation.Tests --filter FullyQualifiedName~{settings.TestClass}\n"
         + $"world: {settings}\n{string.Join('\n', (object[])[.. run?.World.Members.Values ?? []])}",
         reason)
 {
