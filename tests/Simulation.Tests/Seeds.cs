@@ -22,7 +22,9 @@ internal static class Seeds
         catch (Exception error)
         {
             throw new InvalidOperationException(
-                $"seed {seed} failed; again with: WEBETCD_NODE_SEEDS={seed}-{seed} dotnet test tests/Simulation.Tests --filter FullyQualifiedName~SingleNode\n{error.Message}", error);
+                $"seed {seed} failed; again with: WEBETCD_NODE_SEEDS={seed}-{seed} "
+                    + $"dotnet test tests/Simulation.Tests --filter FullyQualifiedName~SingleNode\n{error.Message}",
+                error);
         }
     }
 }

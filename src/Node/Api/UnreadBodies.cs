@@ -42,7 +42,7 @@ internal static class UnreadBodies
 
     private static Task OnResponseSent(HttpContext http)
     {
-        // Trailers become available at the end of the body, also if there are none.
+        // This check turns true at the end of any body, even of a body without trailers.
         if (!http.Request.CheckTrailersAvailable())
         {
             IDictionary<object, object?> connection = http.Features.GetRequiredFeature<IConnectionItemsFeature>().Items;

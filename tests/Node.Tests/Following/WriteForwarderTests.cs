@@ -72,6 +72,10 @@ public sealed class WriteForwarderTests
 
     private static Task<PutResponse> SendAsync(WriteForwarder forwarder) => forwarder.SendAsync(SourceMethods.Put, Put, CallContext.None, RunHereAsync, static response => response.Header).AsTask();
 
-    private WriteForwarder Create(SourceConnection connection) =>
-        new(connection, () => Volatile.Read(ref _isCopy), () => Volatile.Read(ref _ownRevision), new ResponseHeaders(OwnClusterId, 6, TestParts.State()), TimeProvider.System);
+    private WriteForwarder Create(SourceConnection connection) => new(
+        connection,
+        () => Volatile.Read(ref _isCopy),
+        () => Volatile.Read(ref _ownRevision),
+        new ResponseHeaders(OwnClusterId, 6, TestParts.State()),
+        TimeProvider.System);
 }

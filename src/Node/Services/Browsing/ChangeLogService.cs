@@ -6,7 +6,8 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Node.Services.Browsing;
 
 /// <summary>Changes with their time and author, from the key index and the recorded origins of this member.</summary>
-internal sealed class ChangeLogService(StateReader reader, KeyReadBarrier reads, Authorizer authorizer) : IndexReadService(reader, reads, authorizer), IChangeLogService
+internal sealed class ChangeLogService(StateReader reader, KeyReadBarrier reads, Authorizer authorizer)
+    : IndexReadService(reader, reads, authorizer), IChangeLogService
 {
     public ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context) => ReadPartsAsync(
         query,
