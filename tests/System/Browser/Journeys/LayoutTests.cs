@@ -7,13 +7,13 @@ using WebEtcd.SystemTests.Browser.Nodes;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
 
-/// <summary>Every page at the widths of a phone, a tablet and a desktop, in both themes. Screenshots go to WEBETCD_SCREENSHOTS if it is set.</summary>
+/// <summary>Every page at the widths of a phone, a tablet, a laptop and a desktop, in both themes. Screenshots go to WEBETCD_SCREENSHOTS.</summary>
 [Collection(BrowserCollection.Name)]
 public sealed class LayoutTests(ChromiumFixture chromium)
 {
     private static readonly string? Pictures = Environment.GetEnvironmentVariable("WEBETCD_SCREENSHOTS");
 
-    private static readonly int[] CheckedWidths = [320, 768, 1440];
+    private static readonly (int Width, int Height)[] CheckedWindows = [(768, 900), (1366, 650), (1440, 900)];
 
     // Themes change no widths, and a page is loaded once and then resized. More windows are needed only for screenshots.
     public static readonly TheoryData<int, string> Widths = string.IsNullOrEmpty(Pictures)
@@ -43,6 +43,10 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("real-keys-pod", "/ui/keys?prefix=/registry/pods/default/&key=" + RegistryData.Pod),
         ("real-keys-json", "/ui/keys?prefix=/registry/configmaps/kube-system/&key=" + RegistryData.JsonKey),
         ("real-keys-lease", "/ui/keys?prefix=/registry/masterleases/&key=" + RegistryData.LeasedKey),
+        ("real-keys-deployment", "/ui/keys?prefix=/registry/pods/checkout/&key=" + RegistryData.DeploymentPod),
+        ("real-keys-patroni", "/ui/keys?prefix=/service/pg-main/members/&key=" + RegistryData.PatroniMember),
+        ("real-search", "/ui/keys?find=eu-west"),
+        ("real-leases", "/ui/leases"),
         ("real-watch-live", "/ui/watch?scope=prefix&key=/registry/leases/&from=1&run=1&prev=1"),
     ];
 
@@ -355,9 +359,9 @@ public sealed class LayoutTests(ChromiumFixture chromium)
     /// <param name="excessScript">Computes by how many pixels something is too wide.</param>
     private static async Task AssertFitsAsync(Window window, string name, int width, string excessScript)
     {
-        foreach (int each in CheckedWidths.Where(other => other > width).Prepend(width))
+        foreach ((int each, int height) in CheckedWindows.Where(other => other.Width > width).Prepend((width, 900)))
         {
-            await window.Page.SetViewportSizeAsync(each, 900);
+            await window.Page.SetViewportSizeAsync(each, height);
             int excess = await window.Page.EvaluateAsync<int>(excessScript);
             Assert.True(excess <= 0, $"{name} is {excess} px wider than a window of {each} px");
         }
