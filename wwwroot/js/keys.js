@@ -52,6 +52,18 @@
   let pointedAt = -Infinity;
   window.addEventListener("pointerdown", () => { pointedAt = performance.now(); }, true);
 
+  // Back returns to the rows that were in sight when the user followed a link from the page.
+  let left = null;
+  let isBack = false;
+  window.addEventListener("popstate", () => { isBack = true; });
+  document.addEventListener("click", (event) => {
+    const [table] = tables();
+    if (table?.webetcdTopRow && event.target.closest?.("a")) {
+      left = { address: location.href, row: table.webetcdTopRow() };
+    }
+    isBack = false;
+  }, true);
+
   // A request for rows that was lost with the connection never ends.
   document.addEventListener("webetcd:up", () => tables().forEach((table) => table.webetcdLookAgain?.()));
 
@@ -253,10 +265,22 @@
       }
     }
 
+    // The rows of a long folder arrive in batches. A user who scrolls meanwhile is not disturbed.
+    let returning = isBack && left?.address === location.href ? left.row : 0;
+    function showReturn() {
+      if (returning > 0 && returning < number("total")) {
+        active = start > 0 ? start : Math.ceil(returning);
+        box.scrollTop = returning * height;
+        returning = 0;
+      }
+    }
+    ["wheel", "pointerdown", "keydown"].forEach((kind) => box.addEventListener(kind, () => { returning = 0; }, { passive: true }));
+
     const isFocusLost = () => document.activeElement === document.body;
     new MutationObserver(() => {
       fill();
       showStart();
+      showReturn();
       if (held === box && (isFocusLost() || document.activeElement === box) && !enter()) {
         box.focus({ preventScroll: true });
       }
@@ -272,11 +296,13 @@
     if (active > 0) {
       centre();
     }
+    showReturn();
     if ([held, working].some((last) => last && !last.isConnected) && isFocusLost() && !enter()) {
       box.focus({ preventScroll: true });
     }
     showFolder();
     box.webetcdGo = go;
+    box.webetcdTopRow = () => box.scrollTop / height;
     box.webetcdLookAgain = () => {
       looking = null;
       look();

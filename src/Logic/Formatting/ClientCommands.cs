@@ -143,12 +143,22 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
         return query.Length > 0 ? $"{path}?{query}" : path;
     }
 
-    private static string Encode(ReadOnlySpan<byte> key)
+    /// <summary>Returns a parameter for <see cref="PathOf"/>; null for an empty value.</summary>
+    public static string? Parameter(string name, ReadOnlySpan<byte> value) => value.IsEmpty ? null : $"{name}={Encode(value, alsoPlain: ":")}";
+
+    /// <inheritdoc cref="Parameter(string, ReadOnlySpan{byte})"/>
+    public static string? Parameter(string name, string? value) => Parameter(name, Encoding.UTF8.GetBytes(value ?? ""));
+
+    /// <summary>Returns a parameter for <see cref="PathOf"/>; null for 0.</summary>
+    public static string? Parameter(string name, long value) => value == 0 ? null : Parameter(name, value.ToString(CultureInfo.InvariantCulture));
+
+    private static string Encode(ReadOnlySpan<byte> key, string alsoPlain = "")
     {
         StringBuilder text = new();
         foreach (byte value in key)
         {
-            bool isPlain = char.IsAsciiLetterOrDigit((char)value) || (char)value is '/' or '-' or '_' or '.';
+            bool isPlain = char.IsAsciiLetterOrDigit((char)value) || (char)value is '/' or '-' or '_' or '.'
+                || alsoPlain.Contains((char)value, StringComparison.Ordinal);
             text.Append(isPlain ? ((char)value).ToString() : "%" + value.ToString("X2", CultureInfo.InvariantCulture));
         }
 

@@ -14,7 +14,11 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     /// <summary>When set, all calls throw it.</summary>
     public EtcdError? Failure { get; set; }
 
-    public ChangeOrigin? OriginOf(long revision) => AuthorOf(revision) with { Note = store.Notes.GetValueOrDefault(revision, "") };
+    /// <summary>Earlier revisions have no time and no author.</summary>
+    public long FirstWithOrigin { get; set; }
+
+    public ChangeOrigin? OriginOf(long revision) =>
+        revision < FirstWithOrigin ? null : AuthorOf(revision) with { Note = store.Notes.GetValueOrDefault(revision, "") };
 
     private ChangeOrigin AuthorOf(long revision) => store.Clients.TryGetValue(revision, out string? client)
         ? new ChangeOrigin(Begin.AddMinutes(revision).ToUnixTimeMilliseconds(), ChangeSource.Dashboard, "bob", "10.0.0.7", client)

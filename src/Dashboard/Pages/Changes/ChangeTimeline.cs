@@ -32,6 +32,9 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
     /// <inheritdoc cref="ChangeListPage.IsPartial"/>
     public bool IsPartial => _page is { IsPartial: true };
 
+    /// <summary>The history begins with changes without a time and an author, such as those of etcd or of an older release.</summary>
+    public bool StartsWithoutOrigins { get; private set; }
+
     /// <summary>Why the bounds of the list can match no change; null if they can.</summary>
     public string? EmptyRange { get; private set; }
 
@@ -146,6 +149,10 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             LaterEnd = query.UntilMs is { } untilMs
                 ? ChangeListGaps.ExplainLaterEnd(Zone.At(DateTimeOffset.FromUnixTimeMilliseconds(untilMs)), time.GetUtcNow())
                 : null;
+
+            // Revision 1 is the empty store.
+            long oldest = Math.Max(page.CompactRevision, 1) + 1;
+            StartsWithoutOrigins = oldest <= page.Revision && changes.OriginOf(oldest) is null;
             StartsAtOpenChange = startsAtOpenChange;
             IsOpenChangeMissing = address.Open is not null && open is null;
             Groups = rows.Group(page.Changes);

@@ -27,6 +27,20 @@ public sealed class ChangesTests
         Assert.Equal(["update /config/a", "create /config/b"], page.FindAll(".change")[0].QuerySelectorAll(".change__key").Select(key => string.Join(' ', key.TextContent.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))));
     }
 
+    [Theory]
+    [InlineData(0, "user=nobody", false)]
+    [InlineData(3, "user=nobody", true)]
+    [InlineData(3, "contains=nothing", false)]
+    public async Task An_empty_list_mentions_changes_without_authors_only_if_there_are_some(long firstWithOrigin, string query, bool expected)
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("a", "1");
+        context.Store.Put("a", "2");
+        context.Changes.FirstWithOrigin = firstWithOrigin;
+        string text = context.Open<ChangesPage>("/ui/changes?" + query).WaitForElement(".empty").TextContent;
+        Assert.Equal(expected, text.Contains("without a time and an author", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Notes_are_text_and_are_hidden_like_values_also_from_a_search()
     {

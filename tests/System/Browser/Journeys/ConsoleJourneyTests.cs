@@ -95,6 +95,8 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
     {
         IPage page = window.Page;
         await page.Locator(".nav__link:text-is('Keys')").ClickAsync();
+        await Expect(page.GetByRole(AriaRole.Link, new() { Name = "Watch this folder" })).ToBeVisibleAsync();
+        await Expect(page.GetByRole(AriaRole.Button, new() { Name = "curl" })).ToHaveCountAsync(0);
         await page.GetByRole(AriaRole.Button, new() { Name = "Folder actions" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Delete…" })).ToBeDisabledAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Copy as link, etcdctl" }).ClickAsync();

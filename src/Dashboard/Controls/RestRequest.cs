@@ -1,0 +1,21 @@
+using WebEtcd.Logic.Formatting;
+
+namespace WebEtcd.Dashboard.Controls;
+
+/// <summary>The request with which the REST API returns what a view shows.</summary>
+/// <param name="Subject">What it returns, as a heading.</param>
+/// <param name="Path">The encoded part of the address after <c>/api/v1/</c>; null if the API has no such request for this user.</param>
+/// <param name="Differences">Sentences on how the response differs from the view, or why there is no request. Null ones are left out.</param>
+public sealed record RestRequest(string Subject, string? Path, params string?[] Differences)
+{
+    public const string Paged = "If the response has “next”, pass it as the cursor parameter to get more.";
+
+    public const string FromFirstPage = "The command starts at the first page.";
+
+    public bool IsStream { get; init; }
+
+    /// <summary>The differences as one text; null if there are none.</summary>
+    public string? Remark => string.Join(' ', Differences.OfType<string>()) is { Length: > 0 } text ? text : null;
+
+    public string? Curl(ClientCommands commands) => Path is null ? null : commands.Curl(Path, IsStream ? "-N" : "");
+}

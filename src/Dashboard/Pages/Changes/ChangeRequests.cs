@@ -1,0 +1,97 @@
+using System.Globalization;
+using WebEtcd.Dashboard.Controls;
+using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+using static WebEtcd.Logic.Formatting.ClientCommands;
+
+namespace WebEtcd.Dashboard.Pages.Changes;
+
+/// <summary>The list of the Changes page and its live stream as requests of the REST API.</summary>
+internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
+{
+    private const string Stream = "live stream";
+
+    /// <summary>The API has no ranges, so a range becomes the longest prefix that contains it.</summary>
+    private ReadOnlySpan<byte> Key
+    {
+        get
+        {
+            ReadOnlySpan<byte> shared = query.FirstKey.Span[..query.FirstKey.Span.CommonPrefixLength(query.EndKey.Span)];
+            return shared.StartsWith(query.Prefix.Span) ? shared : query.Prefix.Span;
+        }
+    }
+
+    private string? PrefixFlag => query.IsSingleKey ? null : "prefix";
+
+    private string?[] Filters =>
+    [
+        Parameter("contains", query.Contains.Span),
+        Parameter("user", query.Origin.User),
+        Parameter("address", query.Origin.Address),
+        Parameter("way", query.Origin.Way is { } way ? ChangeWords.Of(way) : null),
+        Parameter("client", query.Origin.Client),
+        Parameter("note", query.Origin.Note),
+        Parameter("kind", query.Kind is { } kind ? ChangeWords.Of(kind) : null),
+    ];
+
+    private string? RangeNote => !query.IsSingleKey && (!query.FirstKey.IsEmpty || !query.EndKey.IsEmpty)
+        ? "The API has no filter for a range, so the command also returns keys outside it."
+        : null;
+
+    private string? KindNote => query.ExcludesDeletes ? "The command also returns deletions." : null;
+
+    /// <param name="groups">The rows of the page.</param>
+    /// <param name="isPartial">The user may read only some of the listed keys.</param>
+    public static IEnumerable<RestRequest> Of(ChangesAddress address, IReadOnlyList<ChangeGroup> groups, bool isPartial, DateTimeOffset now)
+    {
+        if (address.ToQuery(ChangeTimeline.PageSize, now, out string? problem) is not { } query)
+        {
+            return [new RestRequest("change list", null, problem)];
+        }
+
+        ChangeRequests requests = new(address, query);
+        RestRequest list = requests.List(foldsRuns: groups.Any(group => group.Run is not null));
+        bool hasEnd = address.Until.Length > 0;
+        return hasEnd ? [list] : [list, isPartial ? RefusedStream() : requests.LiveStream()];
+    }
+
+    private static RestRequest RefusedStream() => new(
+        Stream, null, "A live stream needs permission to read all its keys. To get its command, filter by a prefix that you may read as a whole.");
+
+    /// <summary>An age stays an age, as in the address of the page. Any other time is written in UTC.</summary>
+    private static string? TimeOf(string typed, long? milliseconds) =>
+        milliseconds is not { } exact ? null
+        : TimeText.IsAge(typed) ? typed
+        : DateTimeOffset.FromUnixTimeMilliseconds(exact).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
+
+    private RestRequest List(bool foldsRuns)
+    {
+        string?[] bounds =
+        [
+            Parameter("since", TimeOf(address.Since, query.SinceMs)),
+            Parameter("until", TimeOf(address.Until, query.UntilMs)),
+            Parameter("from", query.FromRevision),
+            Parameter("to", query.ToRevision),
+            Parameter("limit", query.Limit),
+            query.Before is { } place ? string.Create(CultureInfo.InvariantCulture, $"cursor={place.Revision}.{place.Ordinal}") : null,
+        ];
+        return new RestRequest(
+            "change list",
+            PathOf("changes", Key, [PrefixFlag, .. Filters, .. bounds]),
+            RangeNote,
+            KindNote,
+            foldsRuns ? "The command lists each change of a bulk operation, which the page shows as one row." : null,
+            "The response has no values.",
+            RestRequest.Paged);
+    }
+
+    /// <summary>Only a watch sends values, and only the stream of changes has filters.</summary>
+    private RestRequest LiveStream()
+    {
+        bool isFiltered = Filters.Any(filter => filter is not null);
+        string path = isFiltered ? PathOf("changes", Key, [PrefixFlag, "follow", .. Filters]) : PathOf("watch", Key, PrefixFlag);
+        string content = isFiltered ? "with its author, but without its value" : "with its whole value, including secrets";
+        return new RestRequest(Stream, path, $"The command prints each new change {content}.", RangeNote, KindNote) { IsStream = true };
+    }
+}
