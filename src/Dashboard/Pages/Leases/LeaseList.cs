@@ -82,7 +82,7 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
         {
             Sort = address.Sort,
             Skip = address.Skip,
-            IdPrefix = LeasesAddress.ParseId(digits) is null ? null : digits.ToLowerInvariant(),
+            IdPrefix = LeasesAddress.ParseId(digits) is null || digits.StartsWith('-') ? null : digits.ToLowerInvariant(),
             KeyPrefix = address.Find.Length == 0 ? null : ByteString.CopyFrom(KeyText.Parse(address.Find)),
         };
     }
@@ -100,13 +100,13 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
             }
 
             // A lease that a link or the search names by its whole ID is shown also if the list lacks it.
-            long? named = address.Lease ?? (address == address.FirstPage ? LeasesAddress.ParseId(address.Find) : null);
+            long[] named = address.Lease is { } linked ? [linked] : address == address.FirstPage ? [.. address.SearchedIds()] : [];
             long[] ids = isHeld() && Rows is not null ? [.. Rows.Select(row => row.Id)] : [.. _page?.Ids ?? []];
-            ids = named is { } id && !ids.Contains(id) ? [id, .. ids] : ids;
+            ids = [.. named.Except(ids), .. ids];
             bool mayHideKeys = !ListIsRefused || address.Find.Length > 0;
             LeaseRow?[] read = await Task.WhenAll(ids.Select(each => ReadOrUnknownAsync(each, mayHideKeys, call)));
             Rows = isHeld() && Rows is not null ? [.. Rows.Select(row => row.HeldAt(ids, read))]
-                : ListIsRefused && named is null ? null
+                : ListIsRefused && named is [] ? null
                 : [.. Order(read.OfType<LeaseRow>())];
             Error = null;
         }

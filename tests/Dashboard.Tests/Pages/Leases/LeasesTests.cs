@@ -167,6 +167,38 @@ public sealed class LeasesTests : IAsyncDisposable
         Assert.Empty(page.FindAll(".notice"));
     }
 
+    [Theory]
+    [InlineData("7587869383592346886", "694d87008b158506")]
+    [InlineData("%227587869383592346886%22", "694d87008b158506")]
+    [InlineData("758786938359234688", "")]
+    [InlineData("77", "4d 77")]
+    [InlineData("-77", "-4d")]
+    [InlineData("-4d", "-4d")]
+    [InlineData("-00000000000004D", "-4d")]
+    [InlineData("ffffffffffffffb3", "-4d")]
+    [InlineData("-8000000000000000", "-8000000000000000")]
+    [InlineData("-ffffffffffffffb3", "")]
+    public void A_whole_id_is_found_in_each_spelling(string text, string expected)
+    {
+        foreach (long id in new[] { 7587869383592346886, 0x4d, 0x77, -0x4d, long.MinValue })
+        {
+            _context.Leases.SecondsLeft[id] = 3000;
+        }
+
+        Assert.Equal(expected, IdsOf(_context.Open<LeasesPage>("/ui/leases?find=" + text)));
+        _context.Leases.ListRefusal = EtcdErrors.PermissionDenied;
+        Assert.Equal(expected.Split(' ').Order(), IdsOf(_context.Open<LeasesPage>("/ui/leases?find=" + text)).Split(' ').Order());
+    }
+
+    [Fact]
+    public void An_empty_result_says_that_keys_match_by_their_beginning()
+    {
+        _context.Leases.SecondsLeft[0xa] = 3000;
+        _context.Store.Put("/services/cart/1", "v", 0xa);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?find=cart");
+        Assert.Contains("A key is found only by its beginning", page.Find(".empty").TextContent, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_headings_and_the_search_field_change_the_list()
     {

@@ -73,8 +73,8 @@ public sealed class LockBoardTests : IAsyncDisposable
     {
         Enter("job", 0xbb, 30);
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
-        Assert.Equal(["Leases", "Locks and campaigns"], page.FindAll(".tabs__tab").Select(tab => tab.TextContent));
-        _context.Services.GetRequiredService<NavigationManager>().NavigateTo(page.FindAll(".tabs__tab")[1].GetAttribute("href")!);
+        Assert.Equal(["Leases", "Locks and campaigns"], page.FindAll(".page-tabs__tab").Select(tab => tab.TextContent));
+        _context.Services.GetRequiredService<NavigationManager>().NavigateTo(page.FindAll(".page-tabs__tab")[1].GetAttribute("href")!);
         page.WaitForAssertion(() => Assert.Equal("job/bb", page.Find(".place__key a").TextContent), DashboardContext.Patience);
         Enter("job", 0xaa, 45);
         page.WaitForAssertion(() => Assert.Equal(2, page.FindAll(".row--place").Count), DashboardContext.Patience);
