@@ -7,8 +7,6 @@ namespace WebEtcd.Bench.Compare;
 /// <summary>Memory and CPU time of an idle server.</summary>
 internal static class FootprintRows
 {
-    private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
-
     /// <summary>An idle node has returned its garbage to the system after this time.</summary>
     public static readonly TimeSpan GarbageReturnTime = TimeSpan.FromSeconds(12);
 
@@ -30,7 +28,7 @@ internal static class FootprintRows
     public static async Task<Sample> IdleMemoryAsync(Measurement measurement, Func<ServerProcess, double> memoryOf)
     {
         using ServerProcess server = await measurement.StartAsync();
-        await Task.Delay(SettlingTime);
+        await Task.Delay(GarbageReturnTime);
         return new Sample(memoryOf(server));
     }
 

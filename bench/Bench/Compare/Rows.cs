@@ -51,6 +51,7 @@ internal static class Rows
         .. OperatingSystem.IsLinux() ? MemoryRows("anonymous", "anonymous memory", options, server => server.AnonymousMiB) : [],
         new("cpu-idle", "CPU, idle and empty", "% of a core", false, FootprintRows.IdleCpuAsync),
         .. CostRows.All(options),
+        .. CallCostRows.All(),
         .. ScenarioRows.All(options),
     ];
 

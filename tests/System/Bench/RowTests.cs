@@ -14,6 +14,10 @@ public sealed class RowTests
     [InlineData("tls-put-3n-256")]
     [InlineData("range-3n-follower-256")]
     [InlineData("cost-scattered-list")]
+    [InlineData("call-connection")]
+    [InlineData("call-sorted-range")]
+    [InlineData("call-lease-keys")]
+    [InlineData("call-hash")]
     [InlineData("login-16")]
     [InlineData("watch-prefix-100")]
     public async Task A_row_is_measured_without_failed_requests(string id)
