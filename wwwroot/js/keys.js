@@ -64,6 +64,12 @@
     isBack = false;
   }, true);
 
+  function takeReturnRow() {
+    const row = isBack && left?.address === location.href ? left.row : 0;
+    left = row > 0 ? null : left;
+    return row;
+  }
+
   // A request for rows that was lost with the connection never ends.
   document.addEventListener("webetcd:up", () => tables().forEach((table) => table.webetcdLookAgain?.()));
 
@@ -266,12 +272,12 @@
     }
 
     // The rows of a long folder arrive in batches. A user who scrolls meanwhile is not disturbed.
-    let returning = isBack && left?.address === location.href ? left.row : 0;
+    let returning = takeReturnRow();
     function showReturn() {
       if (returning > 0 && returning < number("total")) {
         active = start > 0 ? start : Math.ceil(returning);
         box.scrollTop = returning * height;
-        returning = 0;
+        returning = box.scrollTop < returning * height - 1 ? returning : 0;
       }
     }
     ["wheel", "pointerdown", "keydown"].forEach((kind) => box.addEventListener(kind, () => { returning = 0; }, { passive: true }));

@@ -8,7 +8,7 @@ namespace WebEtcd.Dashboard.Controls;
 /// <param name="Differences">Sentences on how the response differs from the view, or why there is no request. Null ones are left out.</param>
 public sealed record RestRequest(string Subject, string? Path, params string?[] Differences)
 {
-    public const string Paged = "If the response has “next”, pass it as the cursor parameter to get more.";
+    public const string Paged = "If the response has “next”, set the cursor parameter to it to get more.";
 
     public const string FromFirstPage = "The command starts at the first page.";
 

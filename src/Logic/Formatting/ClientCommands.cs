@@ -34,6 +34,9 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
     /// <summary>The address of the node, without a slash at the end.</summary>
     public string Address => Endpoint + baseUrl.AbsolutePath.TrimEnd('/');
 
+    /// <summary>Whether curl needs a token. It would send the part after a colon as the password, and asks for none after a leading semicolon.</summary>
+    public bool NeedsToken => Token is null && user is not null && (user.Contains(':', StringComparison.Ordinal) || user.StartsWith(';'));
+
     // gRPC has no path in front of its methods.
     private string Endpoint => UrlText.Of(baseUrl);
 
@@ -48,6 +51,11 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
         }
 
         List<string> sentences = [];
+        if (target == CommandTarget.RestApi && NeedsToken)
+        {
+            sentences.Add("curl cannot sign in with your user name, so create a token and put it into the TOKEN variable.");
+        }
+
         if (baseUrl.Scheme == Uri.UriSchemeHttps)
         {
             string skip = target == CommandTarget.RestApi ? "--insecure" : "--insecure-skip-tls-verify";
@@ -96,7 +104,10 @@ public sealed class ClientCommands(Uri baseUrl, string? user)
     /// <param name="options">Quoted for the shell.</param>
     public string Curl(string path, string options = "")
     {
-        string credentials = Token is not null ? $"-H 'Authorization: Bearer {Token}' " : user is not null ? $"-u {ShellText.Quote(user)} " : "";
+        string credentials = Token is not null ? $"-H 'Authorization: Bearer {Token}' "
+            : NeedsToken ? "-H \"Authorization: Bearer $TOKEN\" "
+            : user is not null ? $"-u {ShellText.Quote(user)} "
+            : "";
         return $"curl {credentials}{(options.Length > 0 ? options + " " : "")}{ShellText.Quote($"{Address}/api/v1/{path}")}";
     }
 

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace WebEtcd.Logic.Formatting;
 
 /// <summary>
@@ -6,13 +8,13 @@ namespace WebEtcd.Logic.Formatting;
 /// </summary>
 internal sealed class SimilarNames(IEnumerable<string> names)
 {
-    /// <summary>The narrowest column shows this many characters of a name that is cut at its end.</summary>
-    public const int VisibleLength = 10;
+    /// <summary>The narrowest column shows this much of a name that is cut at its end. Widths count Latin letters.</summary>
+    private const int VisibleWidth = 10;
+
+    private const int MaxKeptWidth = 14;
 
     /// <summary>The characters that are kept on each side of a difference, within its word. The first choice that fits is used.</summary>
     private static readonly int[] Margins = [4, 2, 0];
-
-    private const int MaxKeptLength = 14;
 
     private readonly string[] _sorted = [.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
     private int[]? _sharedWithNext;
@@ -20,8 +22,9 @@ internal sealed class SimilarNames(IEnumerable<string> names)
     /// <summary>Splits a name of the list. It stays in one piece if its beginning is enough to recognize it.</summary>
     public IReadOnlyList<NamePiece> Split(string name)
     {
-        int[] differences = name.Length > VisibleLength ? DifferencesOf(name) : [];
-        if (differences is [] or [.., < VisibleLength])
+        // Pieces stand from left to right.
+        int[] differences = WidthOf(name) > VisibleWidth && !name.Any(IsRightToLeft) ? DifferencesOf(name) : [];
+        if (differences is [] || WidthOf(name[..(differences[^1] + 1)]) <= VisibleWidth)
         {
             return [new NamePiece(name, IsKept: false)];
         }
@@ -30,7 +33,7 @@ internal sealed class SimilarNames(IEnumerable<string> names)
         foreach (int margin in Margins)
         {
             pieces = Split(name, differences, margin);
-            if (pieces.Sum(piece => piece.IsKept ? piece.Text.Length : 0) <= MaxKeptLength)
+            if (pieces.Sum(piece => piece.IsKept ? WidthOf(piece.Text) : 0) <= MaxKeptWidth)
             {
                 break;
             }
@@ -38,6 +41,11 @@ internal sealed class SimilarNames(IEnumerable<string> names)
 
         return pieces;
     }
+
+    /// <summary>An estimate: the scripts of East Asia are twice as wide, and an emoji has two surrogates.</summary>
+    private static int WidthOf(string text) => text.Length + text.Count(letter => letter >= '\u2e80' && !char.IsSurrogate(letter));
+
+    private static bool IsRightToLeft(char letter) => letter is (>= '\u0590' and <= '\u08ff') or (>= '\ufb1d' and <= '\ufefc');
 
     private static List<NamePiece> Split(string name, int[] differences, int margin)
     {
@@ -58,26 +66,32 @@ internal sealed class SimilarNames(IEnumerable<string> names)
             isKept.AsSpan(start..end).Fill(true);
         }
 
+        return Join(name, isKept);
+    }
+
+    /// <summary>Makes a piece of each run of kept or other characters. A letter stays with its marks.</summary>
+    private static List<NamePiece> Join(string name, bool[] isKept)
+    {
         List<NamePiece> pieces = [];
-        int from = 0;
-        for (int i = 1; i <= name.Length; i++)
+        for (int start = 0; start < name.Length;)
         {
-            if (i < name.Length && char.IsLowSurrogate(name[i]))
+            bool keeps = KeepsAt(start);
+            int end = NextOf(start);
+            while (end < name.Length && KeepsAt(end) == keeps)
             {
-                continue;
+                end = NextOf(end);
             }
 
-            if (i == name.Length || IsKept(i) != IsKept(from))
-            {
-                // An ellipsis would be no shorter than a tiny piece.
-                pieces.Add(new NamePiece(name[from..i], IsKept(from) || i - from <= 2));
-                from = i;
-            }
+            // An ellipsis would be no shorter than a tiny piece.
+            pieces.Add(new NamePiece(name[start..end], keeps || end - start <= 2));
+            start = end;
         }
 
         return pieces;
 
-        bool IsKept(int index) => isKept[index] || (char.IsSurrogatePair(name, index) && isKept[index + 1]);
+        int NextOf(int index) => index + StringInfo.GetNextTextElementLength(name, index);
+
+        bool KeepsAt(int index) => isKept.AsSpan(index..NextOf(index)).Contains(true);
     }
 
     /// <summary>The positions at which other names first differ from this one, ascending. For a name that others continue, its end counts.</summary>

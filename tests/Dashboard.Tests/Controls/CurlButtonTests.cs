@@ -1,12 +1,14 @@
 using AngleSharp.Dom;
 using Bunit;
 using Microsoft.AspNetCore.Components;
+using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Leases;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Dashboard.Tests.Controls;
@@ -26,12 +28,12 @@ public sealed class CurlButtonTests : IAsyncDisposable
 
     [Theory]
     [InlineData("prefix=app/", "keys/app/?prefix&delimiter=/&limit=1000", "whole values")]
-    [InlineData("prefix=app/&rev=2", "keys/app/?prefix&delimiter=/&limit=1000&revision=2", "whole values")]
+    [InlineData("prefix=app/&rev=2", "keys/app/?prefix&delimiter=/&limit=1000&revision=2", "replaces the revision")]
     [InlineData("prefix=/registry/pods/", "keys?key=/registry/pods/&prefix&delimiter=/&limit=1000", "whole values")]
-    [InlineData("", "keys?prefix&delimiter=/&limit=1000", "joins some levels")]
+    [InlineData("", "keys?prefix&delimiter=/&limit=1000", "as in “/registry/pods/”")]
     [InlineData("prefix=app/&contains=x", "keys/app/?prefix&delimiter=/&limit=1000", "without “x”")]
     [InlineData("prefix=app/&sort=-size", "keys/app/?prefix&delimiter=/&limit=1000", "sorts by name")]
-    [InlineData("prefix=app/&find=a%20%26b%2B", "search?text=a%20%26b%2B&fragments", "mask secrets")]
+    [InlineData("prefix=app/&find=a%20%26b%2B", "search?text=a%20%26b%2B&fragments", "look like secrets")]
     [InlineData("prefix=app/a&find=a.&scope=folder&regex=1&word=1&in=names", "search/app/?text=a.&regex&wholeWord&in=names", "whole folder")]
     public void A_folder_and_a_search_have_their_command(string query, string path, string difference)
     {
@@ -70,6 +72,44 @@ public sealed class CurlButtonTests : IAsyncDisposable
         IElement dialog = Open<ChangesPage>("/ui/changes?" + query);
         Assert.Equal(list, PathsOf(dialog)[0]);
         Assert.All(dialog.QuerySelectorAll(".command"), command => Assert.Contains(difference, command.TextContent, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void A_forbidden_prefix_has_no_command()
+    {
+        _context.Changes.Failure = EtcdErrors.PermissionDenied;
+        IElement dialog = Open<ChangesPage>("/ui/changes?prefix=other/");
+        Assert.Empty(PathsOf(dialog));
+        Assert.Contains("None of your roles", dialog.TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Masked_prefixes_are_a_difference(bool masks)
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = masks ? ["x"u8.ToArray()] : [] });
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys?find=a");
+        page.Find("button[title*=curl]").Click();
+        Assert.Equal(masks, page.WaitForElement("dialog").TextContent.Contains("Only the dashboard masks", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("ann", "curl -u ann ", false)]
+    [InlineData("system:admin", "curl -H \"Authorization: Bearer $TOKEN\" ", true)]
+    [InlineData(";ann", "curl -H \"Authorization: Bearer $TOKEN\" ", true)]
+    public void A_name_that_curl_would_split_gets_a_token(string user, string start, bool hasNote)
+    {
+        ClientCommands commands = new(new Uri("http://node:2379/"), user);
+        Assert.StartsWith(start, commands.Curl("cluster"), StringComparison.Ordinal);
+        Assert.Equal(hasNote, commands.NoteFor(CommandTarget.RestApi) is not null);
+    }
+
+    [Fact]
+    public void A_search_that_finds_ids_and_keys_has_both_commands()
+    {
+        _context.Leases.SecondsLeft[0xa1] = 3000;
+        Assert.Equal(["keys/a?prefix&keysOnly", "leases?limit=50"], PathsOf(Open<LeasesPage>("/ui/leases?find=a")));
     }
 
     [Fact]

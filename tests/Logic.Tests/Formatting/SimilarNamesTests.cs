@@ -13,6 +13,9 @@ public sealed class SimilarNamesTests
     [InlineData("0b8f6c1e-52d4-4a77-9c0e-1f3a5d7b9e21 7c1d0a9e-52d4-4a77-9c0e-1f3a5d7b9e21", "0b8f6c1e-52d4-4a77-9c0e-1f3a5d7b9e21")]
     [InlineData("max_connections_per_host timeout", "max_connections_per_host")]
     [InlineData("checkout-7d9f8b6c5d-2xk4p", "checkout-7d9f8b6c5d-2xk4p")]
+    [InlineData("订单服务配置中心一号 订单服务配置中心二号", "订单服务[配置中心一号]")]
+    [InlineData("सेवा-विन्यास-केंद्र-दूसरा सेवा-विन्यास-केंद्र-पहला", "सेवा-विन्यास-केंद्र-[दू]सरा")]
+    [InlineData("שירות-הזמנות-ראשון שירות-הזמנות-שני", "שירות-הזמנות-ראשון")]
     public void The_words_that_differ_are_kept(string list, string expected)
     {
         string[] names = list.Split(' ');

@@ -10,7 +10,9 @@ namespace WebEtcd.Dashboard.Pages.Changes;
 /// <summary>The list of the Changes page and its live stream as requests of the REST API.</summary>
 internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
 {
+    private const string List = "change list";
     private const string Stream = "live stream";
+    private const string NeedsAllKeys = "A live stream needs permission to read all its keys.";
 
     /// <summary>The API has no ranges, so a range becomes the longest prefix that contains it.</summary>
     private ReadOnlySpan<byte> Key
@@ -41,23 +43,21 @@ internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
 
     private string? KindNote => query.ExcludesDeletes ? "The command also returns deletions." : null;
 
-    /// <param name="groups">The rows of the page.</param>
-    /// <param name="isPartial">The user may read only some of the listed keys.</param>
-    public static IEnumerable<RestRequest> Of(ChangesAddress address, IReadOnlyList<ChangeGroup> groups, bool isPartial, DateTimeOffset now)
+    public static IEnumerable<RestRequest> Of(ChangesAddress address, ChangeTimeline shown, DateTimeOffset now)
     {
-        if (address.ToQuery(ChangeTimeline.PageSize, now, out string? problem) is not { } query)
+        ChangesQuery? query = address.ToQuery(ChangeTimeline.PageSize, now, out string? problem);
+        if (query is null || shown is { Error: not null, MayRecover: false })
         {
-            return [new RestRequest("change list", null, problem)];
+            return [new RestRequest(List, null, problem ?? shown.Error)];
         }
 
         ChangeRequests requests = new(address, query);
-        RestRequest list = requests.List(foldsRuns: groups.Any(group => group.Run is not null));
+        RestRequest list = requests.ListOf(foldsRuns: shown.Groups?.Any(group => group.Run is not null) ?? false);
         bool hasEnd = address.Until.Length > 0;
-        return hasEnd ? [list] : [list, isPartial ? RefusedStream() : requests.LiveStream()];
+        return hasEnd ? [list]
+            : shown.IsPartial ? [list, new RestRequest(Stream, null, NeedsAllKeys, "To get its command, filter by a prefix that you may read.")]
+            : [list, requests.LiveStream(knowsPermissions: shown.Groups is not null)];
     }
-
-    private static RestRequest RefusedStream() => new(
-        Stream, null, "A live stream needs permission to read all its keys. To get its command, filter by a prefix that you may read as a whole.");
 
     /// <summary>An age stays an age, as in the address of the page. Any other time is written in UTC.</summary>
     private static string? TimeOf(string typed, long? milliseconds) =>
@@ -65,7 +65,7 @@ internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
         : TimeText.IsAge(typed) ? typed
         : DateTimeOffset.FromUnixTimeMilliseconds(exact).ToString("yyyy-MM-dd'T'HH:mm:ss.FFF'Z'", CultureInfo.InvariantCulture);
 
-    private RestRequest List(bool foldsRuns)
+    private RestRequest ListOf(bool foldsRuns)
     {
         string?[] bounds =
         [
@@ -77,21 +77,22 @@ internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
             query.Before is { } place ? string.Create(CultureInfo.InvariantCulture, $"cursor={place.Revision}.{place.Ordinal}") : null,
         ];
         return new RestRequest(
-            "change list",
+            List,
             PathOf("changes", Key, [PrefixFlag, .. Filters, .. bounds]),
             RangeNote,
             KindNote,
             foldsRuns ? "The command lists each change of a bulk operation, which the page shows as one row." : null,
-            "The response has no values.",
+            "The response has no values. It has whole notes, including secrets.",
             RestRequest.Paged);
     }
 
     /// <summary>Only a watch sends values, and only the stream of changes has filters.</summary>
-    private RestRequest LiveStream()
+    private RestRequest LiveStream(bool knowsPermissions)
     {
         bool isFiltered = Filters.Any(filter => filter is not null);
         string path = isFiltered ? PathOf("changes", Key, [PrefixFlag, "follow", .. Filters]) : PathOf("watch", Key, PrefixFlag);
-        string content = isFiltered ? "with its author, but without its value" : "with its whole value, including secrets";
-        return new RestRequest(Stream, path, $"The command prints each new change {content}.", RangeNote, KindNote) { IsStream = true };
+        string content = isFiltered ? "with its author and its note, but without its value" : "with its whole value, including secrets";
+        string?[] differences = [$"The command prints each new change {content}.", RangeNote, KindNote, knowsPermissions ? null : NeedsAllKeys];
+        return new RestRequest(Stream, path, differences) { IsStream = true };
     }
 }

@@ -5,11 +5,16 @@ namespace WebEtcd.Dashboard.Pages.Cluster;
 /// <summary>The members and the elections of the Cluster page as requests of the REST API.</summary>
 internal static class ClusterRequests
 {
+    private const string Present = "The command shows the present, not the chosen period.";
+
+    private const string LatestElections =
+        "The command lists up to 100 recent elections, without the archive of earlier days and without attempts that left the leader in place.";
+
     /// <param name="isPast">The page shows an earlier period.</param>
     public static IEnumerable<RestRequest> Of(bool isPast) =>
     [
-        new("member list", "cluster", isPast ? "The command shows the present, not the chosen period." : null),
-        new("election list", "elections", "The command lists the latest 100 elections. It does not read the archive of earlier days."),
+        new("member list", "cluster", isPast ? Present : null),
+        new("election list", "elections", isPast ? Present : null, LatestElections),
         new("election stream", "elections?follow", "The command prints each new election when it has a winner.") { IsStream = true },
     ];
 }

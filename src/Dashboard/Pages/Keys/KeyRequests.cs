@@ -18,12 +18,15 @@ internal static class KeyRequests
     private static RestRequest OfFolder(KeysAddress address, IReadOnlyList<FolderEntry> rows) => new(
         "folder list",
         PathOf("keys", address.Prefix, "prefix", "delimiter=/", Parameter("limit", MaxLimit), Parameter("revision", address.Revision)),
-        rows.Any(row => SpansLevels(row, address)) ? "The command lists one level, and the page joins some levels, as in /registry/pods/." : null,
+        rows.FirstOrDefault(row => SpansLevels(row, address)) is { } joined
+            ? $"The command lists one level, while the page joins some levels, as in “{KeyText.Format(joined.Name)}”."
+            : null,
         address.Contains.Length > 0 ? $"The command also lists the keys without “{KeyText.Format(address.Contains)}” in their names." : null,
         address.Order != default ? "The command sorts by name." : null,
         address.Cursor is not null ? RestRequest.FromFirstPage : null,
         "The response has whole values, including secrets.",
-        RestRequest.Paged);
+        RestRequest.Paged,
+        address.Revision > 0 ? "The cursor then replaces the revision parameter." : null);
 
     private static RestRequest OfSearch(KeysAddress address, FindChoice find)
     {
@@ -40,7 +43,7 @@ internal static class KeyRequests
             "search",
             path,
             isWider ? $"The command searches the whole folder, not only the names that begin with “{KeyText.Format(address.NameStart)}”." : null,
-            find.InValues ? "Its excerpts mask secrets." : null);
+            find.InValues ? "The excerpts hide values that look like secrets." : null);
     }
 
     private static bool SpansLevels(FolderEntry row, KeysAddress address) =>

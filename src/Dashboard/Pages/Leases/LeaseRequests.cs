@@ -13,19 +13,29 @@ internal static class LeaseRequests
 
     public static IEnumerable<RestRequest> Of(LeasesAddress address, LeaseList list)
     {
-        byte[] prefix = KeyText.Parse(address.Find);
         IReadOnlyList<LeaseRow> rows = list.Rows ?? [];
         LeaseRow[] named = [.. rows.Where(row => row.Id == address.Lease || address.SearchedIds().Contains(row.Id))];
-        IEnumerable<RestRequest> ofNamed = named.Select(OfLease);
-        if (named.Length > 0 && (address.Find.Length > 0 || list.ListIsRefused) && named.Length == rows.Count)
+        LeaseRow[] others = [.. rows.Except(named)];
+        List<RestRequest> requests = [];
+        if (named.Length == 0 || others.Length > 0 || (address.Find.Length == 0 && !list.ListIsRefused))
         {
-            return ofNamed;
+            // Text in hex can be the beginning of IDs and of keys.
+            byte[] prefix = KeyText.Parse(address.Find);
+            int foundByKey = others.Count(row => row.Keys.Any(key => key.AsSpan().StartsWith(prefix)));
+            bool isKeyOnly = LeasesAddress.ParseId(address.Find) is null;
+            bool findsKeys = prefix.Length > 0 && !list.ListIsRefused && (isKeyOnly || foundByKey > 0);
+            if (findsKeys)
+            {
+                requests.Add(OfKeys(prefix));
+            }
+
+            if (!findsKeys || (!isKeyOnly && foundByKey < others.Length))
+            {
+                requests.Add(OfList(address, list));
+            }
         }
 
-        // A row without its keys may have been found by one of them.
-        bool isKeySearch = prefix.Length > 0 && !list.ListIsRefused && (LeasesAddress.ParseId(address.Find) is null
-            || rows.Any(row => row.Keys.Any(key => key.AsSpan().StartsWith(prefix))));
-        return ofNamed.Prepend(isKeySearch ? OfKeys(prefix) : OfList(address, list));
+        return requests.Concat(named.Select(OfLease));
     }
 
     private static RestRequest OfLease(LeaseRow lease)

@@ -11,7 +11,9 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
 {
     // Returns the whole text of each rendered element, and the characters that are neither clipped nor under an ellipsis.
     private const string ReadNames = """
-        selector => [...document.querySelectorAll(selector)].filter(name => name.checkVisibility()).map(name => {
+        selector => new Promise(painted => requestAnimationFrame(() => requestAnimationFrame(painted))).then(() => [
+          ...document.querySelectorAll(selector),
+        ].filter(name => name.checkVisibility()).map(name => {
           let seen = "";
           const texts = document.createTreeWalker(name, NodeFilter.SHOW_TEXT);
           while (texts.nextNode()) {
@@ -30,7 +32,7 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
             }
           }
           return [name.textContent, seen];
-        })
+        }))
         """;
 
     private static readonly (int Width, int Height)[] Windows = [(1366, 650), (1440, 900), (1700, 900), (1024, 768), (390, 844)];
@@ -89,6 +91,7 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await window.GoAsync("/ui/keys?prefix=/registry/pods/checkout/&key=" + RegistryData.DeploymentPod);
         await AssertWholeAsync(page, "[data-key*='7d9f8b6c5d'] .entry__name", 8);
+        Assert.True(await page.EvaluateAsync<bool>("() => find('checkout-7d9f8b6c5d-w2pqk')"), "the browser's search finds a whole name");
         await Expect(page.Locator(".trail a", new() { HasText = "pods/" })).ToBeInViewportAsync();
 
         await window.ShowAsync("/ui/keys?prefix=/config/cart/&key=/config/cart/timeout");

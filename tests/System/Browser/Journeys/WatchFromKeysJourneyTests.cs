@@ -43,9 +43,10 @@ public sealed class WatchFromKeysJourneyTests(ChromiumFixture chromium)
             await page.GetByRole(AriaRole.Link, new() { Name = link }).ClickAsync();
             await Expect(page.Locator("h1")).ToHaveTextAsync("Changes");
             await page.Mouse.MoveAsync(0, 0);
-            await node.PutAsync(key, link);
             await node.PutAsync("elsewhere", "1");
+            await node.PutAsync(key, link);
             await Expect(page.Locator(".change__value").First).ToHaveTextAsync(link);
+            await Expect(page.Locator(".changes")).Not.ToContainTextAsync("elsewhere");
             await page.GoBackAsync();
         }
     }

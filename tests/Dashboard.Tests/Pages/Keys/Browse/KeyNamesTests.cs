@@ -1,5 +1,6 @@
 using Bunit;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Browse;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 
@@ -32,6 +33,19 @@ public sealed class KeyNamesTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=a/folder/with/a/long/name/");
         Assert.Equal("short", page.WaitForElement(".keytable").GetAttribute("data-names"));
         Assert.Empty(page.FindAll(".entry__name *"));
+    }
+
+    [Fact]
+    public void Rows_after_the_first_read_count_for_the_columns()
+    {
+        for (int i = 0; i < FolderListing.FirstRows; i++)
+        {
+            _context.Store.Put($"jobs/{i}", "1");
+        }
+
+        _context.Store.Put("jobs/the-last-job-has-a-very-long-name", "1");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=jobs/");
+        page.WaitForAssertion(() => Assert.Equal("long", page.Find(".keytable").GetAttribute("data-names")), DashboardContext.Patience);
     }
 
     [Fact]
