@@ -91,7 +91,7 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
                 // Writes that WriteAsync skips also count as started, so they are not repeated later.
                 for (long dueWrites = (long)(time.GetElapsedTime(startedAt).TotalSeconds * perSecond); startedWrites < dueWrites; startedWrites++)
                 {
-                    _ = WriteAsync(userToken);
+                    _ = WriteAsync(userToken, stopping);
                 }
             }
         }
@@ -102,7 +102,7 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
     }
 
     /// <summary>Writes the next value. Skips it if the last write to the same key has no response yet, so that the numbers in a key only increase.</summary>
-    private async Task WriteAsync(string? userToken)
+    private async Task WriteAsync(string? userToken, CancellationToken stopping)
     {
         long number = Interlocked.Increment(ref _lastNumber);
         int key = (int)(number % KeyCount);
@@ -114,7 +114,15 @@ internal sealed class PlaygroundTraffic(Func<string, string, string?, Task<strin
         long startedAt = time.GetTimestamp();
         string? problem = await put($"{Prefix}{key:d2}", ValueOf(number), userToken);
         Interlocked.Exchange(ref _lastWriteTicks, time.GetElapsedTime(startedAt).Ticks);
-        _lastProblem = problem;
+        lock (_runLock)
+        {
+            // A write can fail seconds after the traffic was turned off, and then no later write would clear its error.
+            if (!stopping.IsCancellationRequested)
+            {
+                _lastProblem = problem;
+            }
+        }
+
         CountWrite(problem);
         Volatile.Write(ref _isKeyBusy[key], 0);
     }

@@ -32,4 +32,30 @@ public sealed class PlaygroundTrafficTests
             }
         }
     }
+
+    [Theory]
+    [InlineData(false, "timed out")]
+    [InlineData(true, null)]
+    public async Task A_failed_write_is_reported_only_while_its_traffic_runs(bool turnsOff, string? problem)
+    {
+        TaskCompletionSource started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<string?> response = new();
+        using var traffic = new PlaygroundTraffic(PutAsync, TimeProvider.System);
+        traffic.SetRate(50);
+        await started.Task.WaitAsync(TimeSpan.FromSeconds(60));
+        if (turnsOff)
+        {
+            traffic.SetRate(0);
+        }
+
+        response.SetResult("timed out");
+        Assert.True(SpinWait.SpinUntil(() => traffic.View.Failed > 0, TimeSpan.FromSeconds(60)));
+        Assert.Equal(problem, traffic.View.Problem);
+
+        Task<string?> PutAsync(string key, string value, string? userToken)
+        {
+            started.TrySetResult();
+            return response.Task;
+        }
+    }
 }
