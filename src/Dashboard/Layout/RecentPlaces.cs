@@ -40,7 +40,8 @@ internal sealed class RecentPlaces : IDisposable
             return;
         }
 
-        _places.RemoveAll(place => place.Address == address);
+        // Addresses with one name would be rows that look the same, so only the newest stays.
+        _places.RemoveAll(earlier => earlier.Title == place.Name);
         _places.Insert(0, (address, place.Name, place.Page.Icon));
         if (_places.Count > MaxPlaces)
         {

@@ -106,6 +106,20 @@ public sealed class PaletteTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Recent_pages_with_one_name_are_one_row_that_opens_the_newest()
+    {
+        IRenderedComponent<CommandPalette> palette = Open("");
+        Navigation.NavigateTo("/ui/cluster?lesson=kill");
+        Navigation.NavigateTo("/ui/cluster?member=n1");
+        Navigation.NavigateTo("/ui/cluster?lesson=cut");
+        Navigation.NavigateTo("/ui/leases");
+        palette.Find("#palette-input").Focus();
+        Assert.Equal(["Cluster", "Cluster · n1"], Titles(palette, "Recent").Where(title => title.StartsWith("Cluster", StringComparison.Ordinal)));
+        Press(palette, "Enter");
+        Assert.EndsWith("/ui/cluster?lesson=cut", Navigation.Uri, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Keys_are_found_by_any_part_of_their_names()
     {
         _context.Store.Put("/config/app/billing", "v");
