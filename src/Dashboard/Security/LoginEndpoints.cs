@@ -18,6 +18,12 @@ internal static class LoginEndpoints
     /// <summary>The field with which the user confirms that a sign-out may stop bulk operations.</summary>
     public const string StopField = "stop";
 
+    /// <summary>The ID of the form with the Sign out button.</summary>
+    public const string SignOutForm = "sign-out";
+
+    /// <summary>The field of that form in which a page names the bulk operation that it shows; empty while the operation has no mark yet.</summary>
+    public const string RunField = "run";
+
     public static void MapLogin(this IEndpointRouteBuilder endpoints)
     {
         endpoints.MapGet(PageLinks.Login, ShowAsync).ExcludeFromDescription();
@@ -77,7 +83,7 @@ internal static class LoginEndpoints
         IFormCollection form = await http.Request.ReadFormAsync(http.RequestAborted);
         if (!form.ContainsKey(StopField) && await FindRunningAsync(http) is { Length: > 0 } runs)
         {
-            await LoginPage.WriteSignOutQuestionAsync(http, runs, ReturnAddress.Of(form["to"]));
+            await LoginPage.WriteSignOutQuestionAsync(http, runs, AddressToStayAt(form, runs));
             return;
         }
 
@@ -85,6 +91,11 @@ internal static class LoginEndpoints
         PageSession.DeleteCookie(http);
         RedirectToGet(http, "/" + PageLinks.Login);
     }
+
+    /// <summary>A page that shows no bulk operation opens again, with its drafts. An undo comes after the operation that it undoes.</summary>
+    private static string? AddressToStayAt(IFormCollection form, UnfinishedRun[] running) => form[RunField] is [.., var shown]
+        ? new ChangesAddress { Run = RunMark.TryParse(shown) ?? running[^1].Mark }.Link
+        : ReturnAddress.Of(form["to"]);
 
     /// <summary>Returns the user's bulk operations that any member is writing. It reads only this member's state, so it needs no quorum.</summary>
     private static async Task<UnfinishedRun[]> FindRunningAsync(HttpContext http)

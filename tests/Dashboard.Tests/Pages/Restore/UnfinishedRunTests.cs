@@ -46,6 +46,19 @@ public sealed class UnfinishedRunTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_page_names_its_run_to_the_sign_out_form_but_not_a_new_dry_run()
+    {
+        const string Field = "input[form=sign-out][name=run]";
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(Rename);
+        page.WaitForElement(".bulk__run");
+        Assert.Empty(page.FindAll(Field));
+
+        CutShort();
+        page = _context.Open<KeysPage>(Rename);
+        Assert.Equal(Assert.Single(_context.Store.Runs.All).Mark, page.WaitForElement(Field).GetAttribute("value"));
+    }
+
+    [Fact]
     public void A_run_that_was_cut_short_is_finished_and_stays_one_line_of_the_changes()
     {
         CutShort();

@@ -180,6 +180,10 @@ public sealed class SignOutJourneyTests(ChromiumFixture chromium) : IDisposable
         await ClusterUsers.SignInAsync(page);
         await page.Locator(".bulk__run .button").ClickAsync();
         await Eventually.TrueAsync("a step", async () => (await keys.GetAsync("/runs", root)).Json.GetProperty("runs").GetArrayLength() > 0);
+        await ClickAsync(window, "Sign out");
+        await page.GetByRole(AriaRole.Link, new() { Name = "Stay signed in" }).ClickAsync();
+        await Expect(page.Locator(".changes__run")).ToContainTextAsync("rename running");
+
         await window.GoAsync("/ui/keys?new=1");
         await page.Locator("textarea[name=value]").FillAsync("unsaved");
 
