@@ -115,6 +115,7 @@ public sealed class OverviewTests
     {
         await using DashboardContext context = new();
         IRenderedComponent<FirstSteps> steps = context.Render<FirstSteps>(parameters => parameters.Add(card => card.IsOnHelpPage, true));
+        Assert.Contains("dotnet run --project src/Node --", steps.Markup, StringComparison.Ordinal);
         Assert.Contains("webetcd playground --first-port 2479", steps.FindAll(".command code").Select(code => code.TextContent));
     }
 
