@@ -24,6 +24,17 @@ public sealed class MembersTests : IAsyncDisposable
     }
 
     [Fact]
+    public void The_list_has_each_address_and_version_as_far_as_they_are_known()
+    {
+        _context.Observer.Publish(_context.Observer.Current.With(3, member => member with { ClientUrls = [], Version = "" }));
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal(
+            ["http://127.0.0.1:2379", "http://127.0.0.1:12379", "peer URL http://127.0.0.1:22380"],
+            page.FindAll(".members__address").Select(address => address.TextContent));
+        Assert.Equal(["version 0.1.0", "version 0.1.0"], page.FindAll(".members__version").Select(version => version.TextContent));
+    }
+
+    [Fact]
     public void A_learner_is_added_and_how_to_start_it_is_shown()
     {
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?do=add-learner");
