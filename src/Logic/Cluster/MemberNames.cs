@@ -17,8 +17,23 @@ public static class MemberNames
         view.Members.FirstOrDefault(member => member.MemberId == id)?.NameOrId()
         ?? MemberText.NameOrId(view.Tenures.FirstOrDefault(tenure => tenure.MemberId == id)?.Name, id);
 
-    /// <summary>The name, shortened for a column or a legend.</summary>
-    public static string LabelOf(ClusterView view, ulong id) => ShortNames.LabelOf(Of(view, id), [.. view.Members.Select(Of)]);
+    /// <summary>The name, shortened for a column or a legend. Members with different names get different labels, also removed ones.</summary>
+    public static string LabelOf(ClusterView view, ulong id)
+    {
+        string name = Of(view, id);
+        if (ShortNames.FitsLabel(name))
+        {
+            return name;
+        }
+
+        // Present members are shortened among themselves, as in the drawing. If a removed one gets the same label, both names stay whole.
+        string[] present = [.. view.Members.Select(Of)];
+        string[] all = [.. present.Union(view.Tenures.Select(tenure => Of(view, tenure.MemberId)))];
+        string Shorten(string one) => ShortNames.LabelOf(one, present.Contains(one) ? present : all);
+        string label = Shorten(name);
+        string[] rivals = present.Contains(name) ? [.. all.Except(present)] : present;
+        return rivals.Any(other => Shorten(other) == label) ? name : label;
+    }
 
     /// <summary>The name for a sentence, in which "default" would not read as one. Pass a sentence that begins with it to <see cref="Sentence"/>.</summary>
     public static string InSentence(ClusterView view, ulong id) =>

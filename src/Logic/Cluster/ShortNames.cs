@@ -21,6 +21,8 @@ internal static class ShortNames
     /// <summary>As much as fits into a column or a legend: "ip-10-0-1-17" for ip-10-0-1-17.eu-west-1.compute.internal.</summary>
     public static string LabelOf(string name, IReadOnlyList<string> all) => Shorten(name, all, LabelLength, Surround);
 
+    public static bool FitsLabel(string name) => name.Length <= LabelLength;
+
     private static string Shorten(string name, IReadOnlyList<string> all, int length, Func<string, string[], string> partOf)
     {
         if (name.Length <= length)

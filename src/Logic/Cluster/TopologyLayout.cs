@@ -153,7 +153,7 @@ public sealed record TopologyLayout(
         {
             _ when JoinProgress.SuccessorOf(view, member) is not null => "to be replaced",
             { NeverSeen: true } => member.ClientUrls.Count == 0 ? "not started" : "never connected",
-            { Reachable: false } when LeaderContact.FindWitness(view, member) is { } witness => $"{MemberNames.Of(witness)} reaches it",
+            { Reachable: false } when LeaderContact.FindWitness(view, member) is { } witness => $"{MemberNames.LabelOf(view, witness.MemberId)} reaches it",
             { Reachable: false } => $"seen {Units.Ago(now - member.ObservedAt)}",
             { Raft.Role: "candidate" or "pre-candidate" } => $"{member.Raft.VotesGranted} of {QuorumState.Of(view).Needed} votes",
             _ when isLeader => $"term {member.Raft.Term}",

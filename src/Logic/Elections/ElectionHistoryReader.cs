@@ -12,7 +12,20 @@ public static class ElectionHistoryReader
     private static readonly TimeSpan TickError = TimeSpan.FromMilliseconds(300);
 
     /// <param name="events">The events of all members, in any order.</param>
-    public static ElectionHistory Read(ClusterView view, IEnumerable<ClusterEvent> events, DateTimeOffset now)
+    public static ElectionHistory Read(ClusterView view, IEnumerable<ClusterEvent> events, DateTimeOffset now) =>
+        Read(view, events, now, member => MemberNames.Of(view, member));
+
+    /// <summary>Reads the view's events for a page: causes and steps call the members by their labels.</summary>
+    public static ElectionHistory ReadWithLabels(ClusterView view, DateTimeOffset now)
+    {
+        LabelledText labelled = new(view);
+        IEnumerable<ClusterEvent> events = view.RecentEvents
+            .Where(item => item.IsHistory)
+            .Select(item => item with { Text = labelled.Of(item.Text) });
+        return Read(view, events, now, member => MemberNames.LabelOf(view, member));
+    }
+
+    private static ElectionHistory Read(ClusterView view, IEnumerable<ClusterEvent> events, DateTimeOffset now, Func<ulong, string> nameOf)
     {
         ClusterEvent[] history = [.. InServingTime(view, events.Where(item => item.IsHistory)).Order(EventOrder.Instance)];
         List<ClusterEvent> electionEvents = [.. history.Where(item => item.IsElection)];
@@ -27,7 +40,7 @@ public static class ElectionHistoryReader
             .Where(period => period.Until > from)
             .Select(period => MemberTimelineReader.Read(view, period, electionEvents, terms, from, now));
         IEnumerable<Election> elections = ElectionReader.Read(electionEvents, terms, leader, now)
-            .Select(election => ElectionCauses.Explain(WithMembers(election, periods), evidence, periods, member => MemberNames.Of(view, member)))
+            .Select(election => ElectionCauses.Explain(WithMembers(election, periods), evidence, periods, nameOf))
             .Select(election => election with { Cuts = CutLink.FindFor(election, evidence) });
         return new ElectionHistory(from, now, [.. timelines], terms, [.. elections]) { Periods = periods };
     }

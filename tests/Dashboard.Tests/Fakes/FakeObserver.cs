@@ -46,6 +46,15 @@ internal sealed class FakeObserver(ClusterView initial) : IClusterObserver
         }
     }
 
+    /// <summary>Changes the view and its past events, for pages that are opened afterwards.</summary>
+    public void Rewrite(Func<ClusterView, ClusterView> change)
+    {
+        lock (_gate)
+        {
+            Current = change(Current);
+        }
+    }
+
     private void Remove(Channel<ClusterChange> channel)
     {
         lock (_gate)

@@ -32,17 +32,16 @@ public sealed record FilmCause(string Text, IReadOnlyList<FilmCut> Cuts, FilmRol
             .Where(role => role.Member == leader && role.Role is not ("leader" or "deposed" or "unreachable" or "unknown" or "down"))
             .Select(role => role.At)
             .Concat(diagram.Steps.Where(step => step.Member == election.FormerLeader).Select(step => clock.Times[step.Number - 1]));
-        return new FilmCause(TextOf(election), cuts, shown, signsOfLife.Append(Always).Min());
+        return new FilmCause(TextOf(election, diagram.NameOf), cuts, shown, signsOfLife.Append(Always).Min());
     }
 
-    private static string TextOf(Election election)
+    private static string TextOf(Election election, Func<ulong, string> nameOf)
     {
-        string NameOf(ulong id) => election.Members.FirstOrDefault(member => member.Id == id)?.Name ?? Units.MemberId(id);
-        string others = MemberNames.Join(election.Cuts.Select(cut => NameOf(cut.Member)));
+        string others = MemberNames.Join(election.Cuts.Select(cut => nameOf(cut.Member)));
         return (election.CauseText, election.Cuts.Count) switch
         {
             ("", 0) => "Before the election. Its cause is not known.",
-            ("", _) => $"Cause: {NameOf(election.FormerLeader)} was cut off from {others}.",
+            ("", _) => $"Cause: {nameOf(election.FormerLeader)} was cut off from {others}.",
             (string cause, 0) => $"Cause: {cause}.",
             (string cause, _) => $"Cause: {cause}. It was cut off from {others}.",
         };

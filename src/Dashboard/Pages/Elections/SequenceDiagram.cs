@@ -16,6 +16,7 @@ public sealed class SequenceDiagram
 
     private SequenceDiagram(Election election, Func<ulong, string> nameOf)
     {
+        NameOf = nameOf;
         List<List<ClusterEvent>> groups = Group(election.Events);
         var repeats = RepeatedPreVotes.FindIn(groups).ToDictionary(repeated => repeated.First);
         List<int> rows = [];
@@ -61,6 +62,9 @@ public sealed class SequenceDiagram
 
     /// <summary>Number of first steps that are not drawn.</summary>
     public int Omitted { get; }
+
+    /// <summary>Returns what the sentences of the steps call a member.</summary>
+    public Func<ulong, string> NameOf { get; }
 
     public static SequenceDiagram Of(Election election, Func<ulong, string> nameOf) => new(election, nameOf);
 

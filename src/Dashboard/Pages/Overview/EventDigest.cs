@@ -25,7 +25,7 @@ internal static class EventDigest
             List<MemberChange> changes = MemberChange.Read(view, events);
             IEnumerable<Incident> incidents = LeadershipIncidents.Of(view, events, changes, now)
                 .Concat(OtherIncidents(view, events, [.. changes.SelectMany(change => change.Events)]));
-            digest = new Digest(members, [.. incidents.OrderByDescending(incident => incident.At)]);
+            digest = new Digest(members, [.. WithLabels(view, incidents).OrderByDescending(incident => incident.At)]);
             Digests.AddOrUpdate(view.RecentEvents, digest);
         }
 
@@ -33,7 +33,14 @@ internal static class EventDigest
     }
 
     /// <summary>Each event as a line of its own, newest first.</summary>
-    public static IEnumerable<Incident> All(ClusterView view) => view.RecentEvents.Reverse().Select(item => IncidentOf(view, [item]));
+    public static IEnumerable<Incident> All(ClusterView view) =>
+        WithLabels(view, view.RecentEvents.Reverse().Select(item => IncidentOf(view, [item])));
+
+    private static IEnumerable<Incident> WithLabels(ClusterView view, IEnumerable<Incident> incidents)
+    {
+        LabelledText labelled = new(view);
+        return incidents.Select(incident => incident with { Text = labelled.Of(incident.Text), Note = labelled.Of(incident.Note) });
+    }
 
     private static IEnumerable<Incident> OtherIncidents(ClusterView view, ClusterEvent[] events, HashSet<ClusterEvent> told)
     {

@@ -29,6 +29,17 @@ public sealed class EventDigestTests
     }
 
     [Fact]
+    public void Members_named_after_hosts_have_short_names()
+    {
+        ElectionScript script = new ElectionScript().Founding().At(59_999).Add(1, ClusterEventKind.SlowDiskHandover, 1, 3).Transfer(60_000);
+        ClusterView view = CloudHosts.Rename(Led(script.Events, leader: 3));
+        Incident handover = EventDigest.Important(view, Views.Start.AddHours(1))[0];
+        Assert.Equal("ip-10-0-1-17 handed leadership to ip-10-0-3-17", handover.Text);
+        Assert.Equal("the disk of ip-10-0-1-17 was slow", handover.Note);
+        Assert.All(EventDigest.All(view), line => Assert.DoesNotContain(CloudHosts.Domain, line.Text + line.Note, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_handover_for_distance_names_its_cause()
     {
         ElectionScript script = new ElectionScript().Founding().At(59_999).Add(1, ClusterEventKind.DistanceHandover, 1, 3).Transfer(60_000);
