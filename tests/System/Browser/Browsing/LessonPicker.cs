@@ -16,6 +16,7 @@ internal static class LessonPicker
             await page.GetByRole(AriaRole.Button, new() { Name = "More lessons" }).ClickAsync();
         }
 
-        await lesson.ClickAsync(new() { Timeout = PatienceMs });
+        // While it waits for a disabled button, Playwright tries other scroll positions, and leaves the page at the last one.
+        await lesson.ClickAsync(new() { Timeout = PatienceMs, Scroll = ScrollMode.None });
     }
 }
