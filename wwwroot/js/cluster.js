@@ -338,6 +338,12 @@
       document.querySelectorAll(".replay[data-replaying]").forEach(endReplay);
     }
   });
+  // A lesson's button is disabled after its click, and "Repair everything" disappears. Either would drop the focus.
+  document.addEventListener("click", (event) => {
+    if (event.target.closest?.(".lessons__start, .lessons__repair")) {
+      document.querySelector(".lessons__more").focus({ preventScroll: true });
+    }
+  });
   document.addEventListener("input", (event) => {
     const replay = replayOf(event, "[data-scrub]");
     if (replay) {

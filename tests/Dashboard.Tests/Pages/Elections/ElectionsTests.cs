@@ -42,6 +42,19 @@ public sealed class ElectionsTests
     }
 
     [Fact]
+    public async Task Members_named_after_hosts_have_short_names_in_the_list_the_steps_and_the_replay()
+    {
+        await using DashboardContext context = Killed();
+        context.Observer.Rewrite(CloudHosts.Rename);
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal("ip-10-0-2-17 became leader in term 2", page.Find("#episode-title").TextContent);
+        string[] texts = [page.Find(".election").TextContent, page.Find(".replay").GetAttribute("data-film")!];
+        Assert.All(texts, text => Assert.Contains("ip-10-0-3-17 votes for ip-10-0-2-17", text, StringComparison.Ordinal));
+        Assert.All([.. texts, page.Find(".episodes").TextContent], text => Assert.DoesNotContain(CloudHosts.Domain, text, StringComparison.Ordinal));
+        Assert.Equal(CloudHosts.NameOf(1), page.Find(".row__name").TextContent);
+    }
+
+    [Fact]
     public async Task The_address_chooses_the_term()
     {
         await using DashboardContext context = Killed();

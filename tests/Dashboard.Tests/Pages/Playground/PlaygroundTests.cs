@@ -39,6 +39,14 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Killing_the_leader_is_the_only_primary_button()
+    {
+        _context.Services.AddSingleton<IPlaygroundService>(_playground);
+        IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
+        Assert.Equal("Kill the leader", Assert.Single(page.FindAll(".button--primary")).TextContent);
+    }
+
+    [Fact]
     public void Only_root_gets_experiments()
     {
         _context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann", AllAreRoot = false });

@@ -15,15 +15,17 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
     private const float PatienceMs = 180_000;
     private const string Topology = ".replay__now .topology";
 
-    [Fact]
-    public async Task Each_step_shows_what_the_tutorial_mentions()
+    [Theory]
+    [InlineData(1440, 900)]
+    [InlineData(1366, 650)]
+    public async Task Each_step_shows_what_the_tutorial_mentions(int width, int height)
     {
         using TestDirectory directory = new();
         using var playground = PlaygroundProcess.Start(directory["data"]);
         using HttpClient http = new() { BaseAddress = playground.Address(1) };
         await LetN3LeadAsync(playground);
         await using RemoteNode node = new(playground.Address(1));
-        await using Window window = await chromium.OpenAsync(playground.Address(1), 1440, 900);
+        await using Window window = await chromium.OpenAsync(playground.Address(1), width, height);
         window.Expect(Complaints.NodeGone);
         IPage page = window.Page;
 
@@ -74,7 +76,8 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
         await LetN3LeadAsync(playground);
         await playground.Process.StandardInput.WriteLineAsync("kill 3");
         await SeeAsync(page.Locator(".episodes__item", new() { HasText = "n3" }).First, page.Locator(".replay__now .node[data-role=down]"));
-        await SeeAsync(page.Locator(Topology), page.Locator(".replay__scrub"), page.Locator(".episodes__item[aria-current]"));
+        await SeeAsync(page.Locator(Topology), page.Locator(".replay__line"), page.Locator(".replay__controls"));
+        await SeeAsync(page.Locator(".episodes__item[aria-current]"));
         await Expect(page.Locator(".election .sequence")).ToBeVisibleAsync();
         await playground.Process.StandardInput.WriteLineAsync("restart 3");
         await Expect(page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(2, new() { Timeout = PatienceMs });
@@ -112,11 +115,11 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
         }
     }
 
-    /// <summary>A plain click would scroll to its target.</summary>
+    /// <summary>A plain click would scroll to its target, and also while it waits for a disabled one.</summary>
     private static async Task ClickAsync(ILocator target)
     {
         await SeeAsync(target);
-        await target.ClickAsync();
+        await target.ClickAsync(new() { Timeout = PatienceMs, Scroll = ScrollMode.None });
     }
 
     private static async Task OpenAsync(IPage page, string entry)
@@ -130,6 +133,7 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
     {
         await ClickAsync(page.GetByRole(AriaRole.Button, new() { Name = "Repair everything" }));
         await Expect(page.Locator(".trace, .lessons__start:disabled")).ToHaveCountAsync(0, new() { Timeout = PatienceMs });
+        await Expect(page.GetByRole(AriaRole.Button, new() { Name = "More lessons" })).ToBeFocusedAsync();
     }
 
     /// <summary>Asks both other nodes, because only the leader accepts the request.</summary>

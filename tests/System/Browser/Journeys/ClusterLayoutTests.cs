@@ -1,0 +1,84 @@
+using Microsoft.Playwright;
+using WebEtcd.Shared.Observation;
+using WebEtcd.SystemTests.Browser.Browsing;
+using WebEtcd.SystemTests.Browser.Nodes;
+using static Microsoft.Playwright.Assertions;
+
+namespace WebEtcd.SystemTests.Browser.Journeys;
+
+/// <summary>The Cluster page in short and narrow windows.</summary>
+[Collection(BrowserCollection.Name)]
+public sealed class ClusterLayoutTests(ChromiumFixture chromium)
+{
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(5, true)]
+    [InlineData(3, false)]
+    [InlineData(5, false)]
+    public async Task A_replay_shows_the_members_its_sentence_and_its_controls_together(int members, bool playground)
+    {
+        await using DemoNode node = await DemoNode.StartAsync(members: members, playground: playground);
+        DemoElections.RepeatedPreVotes(node);
+        if (!playground)
+        {
+            node.Observer.Rewrite(CloudHosts.Rename);
+        }
+
+        await using Window window = await chromium.OpenAsync(node.Address, 1366, 650);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/cluster?lesson=kill");
+        await page.Locator("[data-scrub]").PressAsync("ArrowRight");
+        await Expect(page.Locator("[data-clock]")).ToContainTextAsync("Step");
+        await Expect(page.Locator(".election")).Not.ToContainTextAsync(CloudHosts.Domain);
+        await window.AssertCleanInOneThemeAsync("a replay in a short window");
+        foreach ((int width, int height) in new[] { (1366, 650), (1536, 730), (1440, 900), (390, 844) })
+        {
+            await page.SetViewportSizeAsync(width, height);
+            await page.EvaluateAsync("scrollTo(0, 0)");
+            foreach (string part in new[] { ".replay__then .topology", "[data-line]", ".replay__controls" })
+            {
+                await Expect(page.Locator(part)).ToBeInViewportAsync(new() { Ratio = 0.99f });
+            }
+
+            Assert.InRange((await page.Locator(".replay__then .node__disc").First.BoundingBoxAsync())!.Width, 40, 100);
+        }
+    }
+
+    [Fact]
+    public async Task The_snapshot_lesson_has_separate_axis_labels_and_equal_segments()
+    {
+        const string Boxes = "parts => parts.map(part => part.getBoundingClientRect()).filter(box => box.width > 0)";
+        await using DemoNode node = await DemoNode.StartAsync(members: 3, playground: true);
+        node.Observer.Publish(node.Observer.Current with { Members = [.. node.Observer.Current.Members.Select(WithSegments)] });
+        await using Window window = await chromium.OpenAsync(node.Address, 1440, 900);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/cluster?lesson=snapshot");
+        await Expect(page.Locator(".segment--active")).ToHaveCountAsync(6);
+        foreach (int width in new[] { 1210, 1440, 1920 })
+        {
+            await page.SetViewportSizeAsync(width, 900);
+            double[] edges = await page.Locator(".wal__ticks text").EvaluateAllAsync<double[]>($"{Boxes}.flatMap(box => [box.left, box.right])");
+            Assert.InRange(edges.Length / 2, 4, 6);
+            Assert.Equal(edges.Order(), edges);
+            Assert.Single((await page.Locator(".segment__box").EvaluateAllAsync<double[]>($"{Boxes}.map(box => Math.round(box.width))")).Distinct());
+        }
+    }
+
+    /// <summary>The member with ID n gets n segments, and six-digit indexes.</summary>
+    private static MemberView WithSegments(MemberView member)
+    {
+        const long Size = 1 << 20;
+        static SegmentView SegmentOf(int number) => new() { Number = number, FileBytes = Size, UsedBytes = Size };
+        SegmentView[] segments = [.. Enumerable.Range(0, (int)member.MemberId).Select(SegmentOf)];
+        return member with
+        {
+            Raft = member.Raft with { LastIndex = 600_100, CommitIndex = 600_100, AppliedIndex = 600_100 },
+            Storage = member.Storage with
+            {
+                LastCheckpointIndex = 600_000,
+                ActiveSegments = segments.Length,
+                Wal = new WalView { SegmentBytes = Size, Segments = segments },
+            },
+        };
+    }
+}
