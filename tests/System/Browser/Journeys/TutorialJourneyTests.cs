@@ -24,6 +24,7 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
         using var playground = PlaygroundProcess.Start(directory["data"]);
         using HttpClient http = new() { BaseAddress = playground.Address(1) };
         await LetN3LeadAsync(playground);
+        await WaitUntilReadyAsync(playground, 1);
         await using RemoteNode node = new(playground.Address(1));
         await using Window window = await chromium.OpenAsync(playground.Address(1), width, height);
         window.Expect(Complaints.NodeGone);
@@ -80,6 +81,7 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
         await SeeAsync(page.Locator(".episodes__item[aria-current]"));
         await Expect(page.Locator(".election .sequence")).ToBeVisibleAsync();
         await playground.Process.StandardInput.WriteLineAsync("restart 3");
+        await WaitUntilReadyAsync(playground, 3);
         await Expect(page.Locator(".replay__now .link[data-state=flows]")).ToHaveCountAsync(2, new() { Timeout = PatienceMs });
 
         // 9. Partition the network
@@ -135,6 +137,21 @@ public sealed class TutorialJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".trace, .lessons__start:disabled")).ToHaveCountAsync(0, new() { Timeout = PatienceMs });
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "More lessons" })).ToBeFocusedAsync();
     }
+
+    /// <summary>Neither an elected leader nor the links in the drawing prove that this node already serves pages.</summary>
+    private static Task WaitUntilReadyAsync(PlaygroundProcess playground, int node) => Eventually.TrueAsync($"n{node} is ready", async () =>
+    {
+        using HttpClient http = new();
+        try
+        {
+            using HttpResponseMessage response = await http.GetAsync(new Uri(playground.Address(node), "/readyz"));
+            return response.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    });
 
     /// <summary>Asks both other nodes, because only the leader accepts the request.</summary>
     private static Task LetN3LeadAsync(PlaygroundProcess playground) => Eventually.TrueAsync("n3 leads", async () =>
