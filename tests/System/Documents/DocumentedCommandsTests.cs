@@ -10,7 +10,7 @@ public sealed class DocumentedCommandsTests
 {
     private const string Node = "webetcd &\nhealthy 2379\n";
     private const string NodeWithKey = Node + "etcdctl put /config/greeting hello\n";
-    private const string RunWithFlags = "dotnet run --project src/Node -c Release -- --name n1";
+    private const string RunWithFlags = "dotnet run --project src/Node -- --name n1";
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(8);
 
     /// <summary>Blocks that run here: page, beginning of the block, and commands that must run before.</summary>
@@ -38,9 +38,9 @@ public sealed class DocumentedCommandsTests
     /// <summary>Blocks that other tests run, or that cannot run in a test: page, beginning of the block, and the reason.</summary>
     private static readonly (string Page, string Start, string Reason)[] s_elsewhere =
     [
-        ("README.md", "dotnet run --project src/Node -c Release  ", "the first step of .ci/run"),
+        ("README.md", "dotnet run --project src/Node  ", "the first step of .ci/run"),
         ("README.md", RunWithFlags, nameof(The_block_that_builds_the_checkout_works_unchanged)),
-        ("README.md", "dotnet run --project src/Node -c Release -- console", "the reader's own etcd; ConsoleTests"),
+        ("README.md", "dotnet run --project src/Node -- console", "the reader's own etcd; ConsoleTests"),
         ("docs/backup.md", "export AWS", "a bucket; BackupPlacesTests"),
         ("docs/changes.md", "curl localhost:2379/api/v1/backups", "the name of a backup; RestoreRoutesTests"),
         ("docs/cluster.md", "etcdctl member list", "the ID of a member; ReplacementTests"),
