@@ -34,7 +34,10 @@ public sealed class BackupStreamTests
 
         Assert.Equal(announcedBytes + SHA256.HashSizeInBytes, file.Length);
         BackupHash.Verify(file);
-        Assert.Equal(Enumerable.Range(1, Versions).Select(ValueOf), new BackupReader(file).History(raftIndex: 1).Select(record => record.KeyValue.Value));
+        // xunit compares byte strings as collections, which takes seconds for these values.
+        Assert.Equal(
+            Enumerable.Range(1, Versions).Select(version => ValueOf(version).ToBase64()),
+            new BackupReader(file).History(raftIndex: 1).Select(record => record.KeyValue.Value.ToBase64()));
     }
 
     [Fact]
