@@ -8,6 +8,7 @@ namespace WebEtcd.Simulation.Tests;
 public sealed class ClusterTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Random_faults_never_break_an_invariant()
     {
         var sum = new RunTotals();

@@ -11,11 +11,12 @@ namespace WebEtcd.Simulation.Tests;
 public sealed class LateReadTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Late_messages_of_reads_never_break_an_invariant()
     {
         var sum = new RunTotals();
         long lateReads = 0;
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 15, medium: 100, large: 500)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 4, gate: 15, medium: 100, large: 500)))
         {
             try
             {

@@ -8,7 +8,7 @@ namespace WebEtcd.Simulation.Tests;
 /// </summary>
 internal static class Seeds
 {
-    public static IEnumerable<int> OfClusters() => SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 30, medium: 200, large: 500));
+    public static IEnumerable<int> OfClusters() => SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 8, gate: 30, medium: 200, large: 500));
 
     public static IEnumerable<int> Of(int count) => SeedRange.Of("WEBETCD_NODE_SEEDS", count);
 

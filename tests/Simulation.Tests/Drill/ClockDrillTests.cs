@@ -14,15 +14,17 @@ public sealed class ClockDrillTests(ITestOutputHelper output)
         [ClockEpisodes.Restored, ClockEpisodes.Ambiguous, ClockEpisodes.Pruned, nameof(ClockEpisodes.RemoveMember)];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void A_wrong_clock_changes_no_restore_and_stops_no_pruning()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 30, large: 500))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 30, large: 500))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => Run(seed, new DrillPlant()).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 30 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_restore_that_trusts_the_times_in_names_is_found() =>
         JoinSeeds.FindViolation(Enumerable.Range(1, 60), output, seed => Run(seed, new NamesDecide()), "a restore takes another time");
 

@@ -14,9 +14,10 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
         ["damaged members replaced", "members stopped by damage", "clusters that wait without a sound quorum", "clusters that wait after two repairs"];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Damaged_members_are_replaced_and_nothing_gets_worse()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 6, medium: 40, large: 200))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 6, medium: 40, large: 200))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => DrillRun.RunWithDamage(seed).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
@@ -36,6 +37,7 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
 }
 
 /// <summary>Tests the drill: it must find a planted bug for each condition of a replacement, and none in the same episodes without it.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class DamagePlantTests(ITestOutputHelper output)
 {
     private const int MaxRuns = 10;

@@ -10,19 +10,22 @@ public sealed class DrillTests(ITestOutputHelper output)
     private static readonly string[] s_expected = ["second restores", "'latest' asked for a chain", "'latest' chose by itself", "findings 'is in another cluster'"];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void No_mistake_in_a_disaster_loses_data()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 6, medium: 40, large: 200))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 6, medium: 40, large: 200))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => DrillRun.Run(seed).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 40 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_same_seed_gives_the_same_world() => Assert.Equal(DrillRun.Run(3).Trace.Hash, DrillRun.Run(3).Trace.Hash);
 }
 
 /// <summary>Tests the drill: it must find a planted bug for each of its four rules.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class DrillPlantTests(ITestOutputHelper output)
 {
     private const int MaxRuns = 60;

@@ -15,9 +15,10 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
     ];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_first_advice_of_any_member_keeps_the_newest_copy()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 60, large: 1000))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 60, large: 1000))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 60 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
@@ -32,6 +33,7 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
 }
 
 /// <summary>Tests the lazy operator: it must find the planted bug, and none in the same seed without it.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class LazyPlantTests(ITestOutputHelper output)
 {
     private const int MaxRuns = 100;

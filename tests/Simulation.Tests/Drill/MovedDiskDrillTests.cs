@@ -15,9 +15,10 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
     [InlineData(nameof(MovedDiskEpisodes.MountForeignDisk), Novelty.Address)]
     [InlineData(nameof(MovedDiskEpisodes.MountForeignDisk), Novelty.Name)]
     [InlineData(nameof(MovedDiskEpisodes.MountForeignDisk), Novelty.Both)]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_printed_steps_end_with_all_members_and_hide_no_newer_data(string episode, Novelty novelty)
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 3, medium: 10, large: 100))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 3, medium: 10, large: 100))];
         JoinSeeds.RunAll(seeds, output, seed => Run(seed, episode, novelty).Checks.Counts);
     }
 

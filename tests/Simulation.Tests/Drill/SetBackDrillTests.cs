@@ -18,19 +18,22 @@ public sealed class SetBackDrillTests(ITestOutputHelper output)
     ];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_newest_copy_is_never_thrown_away()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 8, medium: 60, large: 200))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 2, gate: 8, medium: 60, large: 200))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => DrillRun.RunWithSetBack(seed).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 60 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_same_seed_gives_the_same_world() => Assert.Equal(DrillRun.RunWithSetBack(3).Trace.Hash, DrillRun.RunWithSetBack(3).Trace.Hash);
 }
 
 /// <summary>Tests the drill: it must find each planted bug when two of three disks are set back, and none in the same seed without it.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class SetBackPlantTests(ITestOutputHelper output)
 {
     private const int MaxRuns = 100;

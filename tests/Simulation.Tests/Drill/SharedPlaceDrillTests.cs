@@ -13,9 +13,10 @@ public sealed class SharedPlaceDrillTests(ITestOutputHelper output)
         [nameof(SharedPlaceEpisodes.RunClone), nameof(SharedPlaceEpisodes.Rehearse), "wrong links refused", "'latest' asked for a chain"];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Each_restore_equals_a_state_that_one_cluster_had()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 30, large: 500))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 30, large: 500))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => DrillRun.RunWithSharedPlace(seed).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 30 || Array.TrueForAll(s_expected, totals.ContainsKey), "too little happened");
@@ -23,6 +24,7 @@ public sealed class SharedPlaceDrillTests(ITestOutputHelper output)
 }
 
 /// <summary>Tests the drill: it must find the planted bug, and none in the same seed without it.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class SharedPlacePlantTests(ITestOutputHelper output)
 {
     private const int MaxRuns = 60;

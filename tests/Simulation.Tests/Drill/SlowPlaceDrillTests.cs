@@ -12,9 +12,10 @@ public sealed class SlowPlaceDrillTests(ITestOutputHelper output)
     private const string SeveralChains = "lives with several chains";
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Abandoned_chains_cause_no_warning_and_hinder_no_restore()
     {
-        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 12, large: 200))];
+        int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 12, large: 200))];
         SortedDictionary<string, int> totals = JoinSeeds.RunAll(seeds, output, seed => Run(seed).Checks.Counts);
 
         Assert.True(!SeedRange.AreUsual || seeds.Length < 4 || totals.ContainsKey(SeveralChains), "too little happened");

@@ -9,6 +9,7 @@ namespace WebEtcd.Simulation.Tests.Elections;
 public sealed class ElectionPageTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Every_frame_of_a_replay_and_every_stretch_of_a_lane_agrees_with_the_true_state()
     {
         int frames = 0;
@@ -28,13 +29,13 @@ public sealed class ElectionPageTests(ITestOutputHelper output)
         });
         output.WriteLine($"{frames} frames; seen {fastElections} times: an election of 2 ms; {lateLeaders} times: an old leader that learns late");
         Assert.True(frames > 0);
-        Assert.True(!SeedRange.AreUsual || (fastElections > 0 && lateLeaders > 0));
+        Assert.True(!Gate.HasRareEvents || (fastElections > 0 && lateLeaders > 0));
     }
 
     private void RunSeeds(Action<ElectionPageCheck> check)
     {
         List<int> failedSeeds = [];
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 24, medium: 24, large: 60)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 3, gate: 24, medium: 24, large: 60)))
         {
             ElectionRun run = new(seed);
             try

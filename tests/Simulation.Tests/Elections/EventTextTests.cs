@@ -17,9 +17,10 @@ public sealed class EventTextTests
     private const string Nonsense = "#";
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Faults_and_changes_by_hand_are_found_without_texts()
     {
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", 3))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 3, medium: 3, large: 3)))
         {
             StoryRun run = new(seed);
             run.Run(_ => Check(run.Running.First().Observation.View()));
@@ -27,17 +28,18 @@ public sealed class EventTextTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Members_that_join_wait_move_and_leave_by_themselves_are_found_without_texts()
     {
         List<ClusterEvent> events = [];
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", 16))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 3, gate: 16, medium: 16, large: 16)))
         {
             ClusterView view = ViewOf(JoinRun.Run(seed).World);
             Check(view);
             events.AddRange(view.RecentEvents);
         }
 
-        if (SeedRange.AreUsual)
+        if (Gate.HasRareEvents)
         {
             Assert.Contains(events, item => item is { Kind: ClusterEventKind.JoinWaits, OtherMemberId: 0 });
             Assert.Contains(events, item => item.Detail?.Step == MemberStep.Handover);

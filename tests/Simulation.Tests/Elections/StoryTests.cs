@@ -14,11 +14,12 @@ namespace WebEtcd.Simulation.Tests.Elections;
 public sealed partial class StoryTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void After_healing_all_members_tell_one_true_story()
     {
         List<int> failedSeeds = [];
         HashSet<ElectionCause> causes = [];
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 24, medium: 24, large: 120)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 3, gate: 24, medium: 24, large: 120)))
         {
             StoryRun run = new(seed);
             Dictionary<ulong, (int Place, int Color)> seats = [];
@@ -49,7 +50,7 @@ public sealed partial class StoryTests(ITestOutputHelper output)
         }
 
         Assert.True(failedSeeds.Count == 0, $"seeds {string.Join(", ", failedSeeds)} failed; run one again with WEBETCD_SIM_SEEDS=N-N");
-        if (SeedRange.AreUsual)
+        if (Gate.HasRareEvents)
         {
             // These worlds have no distances. DistantLeaderTests checks that cause.
             Assert.Superset(Enum.GetValues<ElectionCause>().Except([ElectionCause.Unknown, ElectionCause.Distance, ElectionCause.Resigned]).ToHashSet(), causes);

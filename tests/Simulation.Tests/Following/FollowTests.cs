@@ -13,12 +13,13 @@ public sealed class FollowTests(ITestOutputHelper output)
     private const int MaxPlantSeeds = 60;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Random_faults_never_make_a_copy_differ_or_two_clusters_accept_writes()
     {
         int taken = 0;
         int hashed = 0;
         int worlds = 0;
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 20, large: 40)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 20, large: 40)))
         {
             using var run = new FollowRun(seed);
             run.Run();
@@ -40,10 +41,11 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Revisions_that_do_not_fit_into_memory_are_taken_from_backups()
     {
         List<long> refused = [];
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 3, medium: 10, large: 20)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 3, medium: 10, large: 20)))
         {
             using var run = new FollowRun(seed, (source, scheduler, life) => new NarrowConnection(source, scheduler, life, refused));
             run.Run();
@@ -53,12 +55,15 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_missing_event_is_found() => FindOut(static (source, scheduler, life) => new LeakyConnection(source, scheduler, life));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_event_that_is_copied_twice_is_found() => FindOut(static (source, scheduler, life) => new RepeatingConnection(source, scheduler, life));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Two_clusters_that_accept_writes_are_found() => FindOut(static (source, scheduler, life) => new FencelessConnection(source, scheduler, life));
 
     private void FindOut(Func<SimulatedSource, Scheduler, MemberLife, SimulatedConnection> connect)

@@ -70,6 +70,7 @@ public sealed class DistantLeaderTests
         Assert.Equal(FindingCodes.LeaderPingsLate, Assert.Single(Flood(new DistanceRun(3))).Code);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_median_under_a_flood_is_found()
     {
         var run = new DistanceRun(3);
@@ -98,6 +99,7 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_lack_of_the_hourly_limit_is_found() =>
         AssertFound("the second within an hour", () => FillRouter(new DistanceRun(3, rules: new WithoutPause())));
 
@@ -115,6 +117,7 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_undone_move_is_found() =>
         AssertFound("it undoes a transfer", () => MoveToDistantMember(new DistanceRun(3, rules: new WithoutChoices()), secondsNear: 0));
 
@@ -139,6 +142,7 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_learner_that_counts_is_found() =>
         AssertFound("the expected state was not reached", () => MoveAwayWithLearner(new DistanceRun(3, rules: new CountingLearners())));
 
@@ -174,8 +178,9 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_invariant_holds_among_random_faults() => Assert.All(
-        Enumerable.Range(SeedRange.First, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
+        Enumerable.Range(SeedRange.First, Gate.Count(quick: 1, gate: 2, medium: 6, large: 20)), seed =>
     {
         var run = new DistanceRun(voters: seed % 3 == 0 ? 5 : 3, seed);
         if (seed % 2 == 0)
@@ -189,10 +194,11 @@ public sealed class DistantLeaderTests
 
     /// <summary>The leader of the moment is sent far away again and again, while pods join, leave and lose their volumes.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_invariant_holds_while_members_join_by_themselves()
     {
         List<HandoverCheck> checks = [];
-        foreach (int seed in Enumerable.Range(SeedRange.First, LongRun.Count(quick: 3, medium: 6, large: 20)))
+        foreach (int seed in Enumerable.Range(SeedRange.First, Gate.Count(quick: 1, gate: 3, medium: 6, large: 20)))
         {
             var drawn = JoinScenario.Draw(seed);
             JoinScenario scenario = drawn with { FaultsUs = 240 * WorldSettings.Second, FaultEveryUs = 10 * drawn.FaultEveryUs };

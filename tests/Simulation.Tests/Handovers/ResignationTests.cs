@@ -131,6 +131,7 @@ public sealed class ResignationTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_lack_of_the_budget_is_found() =>
         AssertFound("the budget is spent", () => Overload(Settled(3, rules: new WithoutBudget()), seconds: 60));
 
@@ -156,6 +157,7 @@ public sealed class ResignationTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_resignation_without_a_quorum_is_found() =>
         AssertFound("the others are no quorum", () => ThrottleWithoutOneVoter(Settled(3, rules: new WithoutQuorum())));
 
@@ -179,8 +181,9 @@ public sealed class ResignationTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_invariants_hold_among_random_faults_after_a_resignation() =>
-        Assert.All(Enumerable.Range(SeedRange.First, LongRun.Count(quick: 2, medium: 6, large: 20)), seed =>
+        Assert.All(Enumerable.Range(SeedRange.First, Gate.Count(quick: 1, gate: 2, medium: 6, large: 20)), seed =>
         {
             DistanceRun run = Settled(voters: seed % 2 == 0 ? 5 : 3, seed);
             Resign(run);

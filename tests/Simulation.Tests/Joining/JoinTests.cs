@@ -50,6 +50,7 @@ public sealed class JoinTests(ITestOutputHelper output)
 }
 
 /// <summary>Tests the simulation of --join: it must find a planted bug for each rule, and name that rule.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class JoinPlantTests(ITestOutputHelper output)
 {
     private const int MaxRuns = 100;

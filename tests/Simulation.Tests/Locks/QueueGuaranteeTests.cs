@@ -9,10 +9,11 @@ public sealed class QueueGuaranteeTests(ITestOutputHelper output)
     private const int MostSeedsForBug = 60;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void No_cleanup_deletes_a_held_key_and_single_cancelled_calls_leave()
     {
         (int sharedHolds, int cleanupsAtHead) = (0, 0);
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 60, large: 500)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 60, large: 500)))
         {
             QueueChecker run = QueueRun.Run(seed, new QueueTampering());
             Assert.True(
@@ -28,12 +29,15 @@ public sealed class QueueGuaranteeTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_repeated_call_that_does_not_write_is_found() => Find(new UnmarkedRepeats(), QueueChecker.DeletedByEarlierCall);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_late_call_that_deletes_at_the_head_is_found() => Find(new CleanupsAtHead(), QueueChecker.DeletedByLaterCall);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_campaign_that_stays_after_changing_its_value_is_found() => Find(new ForgottenValueChanges(), QueueChecker.Stays);
 
     private void Find(QueueTampering bug, string violation)

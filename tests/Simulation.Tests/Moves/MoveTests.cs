@@ -28,6 +28,7 @@ public sealed class MoveTests(ITestOutputHelper output)
 
     /// <summary>No leader knows the bandwidth of idle links, so some new worlds will always violate an invariant. They only report that.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Moves_do_no_harm_in_the_fixed_worlds()
     {
         List<int> reported = [];
@@ -53,7 +54,7 @@ public sealed class MoveTests(ITestOutputHelper output)
     {
         IEnumerable<int> chosen = SeedRange.Of(SeedVariable, SeedRange.AreUsual ? 0 : LongRun.Count(quick: 0, medium: 30, large: 500));
         return string.IsNullOrEmpty(Environment.GetEnvironmentVariable(SeedVariable))
-            ? Enumerable.Range(FirstFixedSeed, LongRun.Count(quick: 6, medium: 60, large: FixedSeeds)).Concat(chosen)
+            ? Enumerable.Range(FirstFixedSeed, Gate.Count(quick: 1, gate: 6, medium: 60, large: FixedSeeds)).Concat(chosen)
             : chosen;
     }
 

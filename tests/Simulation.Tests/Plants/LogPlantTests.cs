@@ -4,6 +4,7 @@ using WebEtcd.Simulation.Tests.World;
 namespace WebEtcd.Simulation.Tests.Plants;
 
 /// <summary>Random runs find a bug in each rule by which a member waits for its disk, and name the invariant of that rule.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class LogPlantTests(ITestOutputHelper output)
 {
     private const int MostSeeds = 200;

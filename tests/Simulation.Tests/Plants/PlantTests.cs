@@ -34,6 +34,7 @@ public sealed class PlantTests(ITestOutputHelper output)
     public void A_log_that_has_lost_its_end_is_caught() => FindOut(new TruncatedLogs());
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_forwarded_write_without_a_term_is_caught() => FindOut(new UnboundProposals(), firstSeed: 28);
 
     [Fact]

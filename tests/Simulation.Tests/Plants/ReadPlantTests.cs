@@ -5,6 +5,7 @@ namespace WebEtcd.Simulation.Tests.Plants;
 
 /// <summary>The worlds of <see cref="LateReadTests"/> find a bug in each rule of reads. <c>Scenarios</c> has those that need a fixed run.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class ReadPlantTests(ITestOutputHelper output)
 {
     private const int MostSeeds = 400;

@@ -11,10 +11,11 @@ public sealed class ReassuranceTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Needs.Trait, Needs.Time)]
+    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Each_reassuring_statement_was_true()
     {
         var witness = new Witness();
-        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 8, medium: 30, large: 300)))
+        foreach (int seed in SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 8, medium: 30, large: 300)))
         {
             var run = new ReassuranceRun(seed, [witness]);
             run.Run();
@@ -26,6 +27,7 @@ public sealed class ReassuranceTests(ITestOutputHelper output)
 
     /// <summary>Statements do not change a run, so one run serves all plants.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_plant_for_each_statement_is_found()
     {
         Dictionary<string, Witness> plants = new()

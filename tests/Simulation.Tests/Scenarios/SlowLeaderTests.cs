@@ -30,6 +30,7 @@ public sealed class SlowLeaderTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Without_the_handover_the_cluster_stays_slow(int members) =>
         Assert.Contains(Enumerable.Range(1, 5), seed => Judge(members, seed, new KeptLeadership()) is not null);
 
