@@ -21,18 +21,7 @@ public static class MemberNames
     public static string LabelOf(ClusterView view, ulong id)
     {
         string name = Of(view, id);
-        if (ShortNames.FitsLabel(name))
-        {
-            return name;
-        }
-
-        // Present members are shortened among themselves, as in the drawing. If a removed one gets the same label, both names stay whole.
-        string[] present = [.. view.Members.Select(Of)];
-        string[] all = [.. present.Union(view.Tenures.Select(tenure => Of(view, tenure.MemberId)))];
-        string Shorten(string one) => ShortNames.LabelOf(one, present.Contains(one) ? present : all);
-        string label = Shorten(name);
-        string[] rivals = present.Contains(name) ? [.. all.Except(present)] : present;
-        return rivals.Any(other => Shorten(other) == label) ? name : label;
+        return ShortNames.FitsLabel(name) ? name : MemberLabels.Of(view).LabelOf(name);
     }
 
     /// <summary>The name for a sentence, in which "default" would not read as one. Pass a sentence that begins with it to <see cref="Sentence"/>.</summary>

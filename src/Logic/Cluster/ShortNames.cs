@@ -52,7 +52,7 @@ internal static class ShortNames
         }
         else
         {
-            for (int i = name.Length - 1; i > 0 && names.All(other => other.EndsWith(name[i..], StringComparison.Ordinal)); i--)
+            for (int i = name.Length - 1; i > 0 && names.All(other => other.AsSpan().EndsWith(name.AsSpan(i), StringComparison.Ordinal)); i--)
             {
                 end = Separators.Contains(name[i]) ? i : end;
             }

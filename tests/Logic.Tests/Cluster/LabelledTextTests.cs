@@ -46,5 +46,16 @@ public sealed class LabelledTextTests
         Assert.Equal("ip-10-0-1-17", MemberNames.LabelOf(view, 9));
     }
 
+    [Fact]
+    public void Labels_are_computed_once_for_the_same_names()
+    {
+        ClusterView view = View with { Tenures = [.. Enumerable.Range(10, 32).Select(id => Removed((ulong)id, CloudHosts.NameOf((ulong)id)))] };
+
+        // Other tests replace the kept labels now and then.
+        Assert.Contains(Enumerable.Range(0, 100), _ => ReferenceEquals(MemberLabels.Of(view), MemberLabels.Of(view with { })));
+        Assert.Equal("ip-10-0-1-17", MemberNames.LabelOf(view, 1));
+        Assert.Equal(First, MemberNames.LabelOf(view with { Tenures = [Removed(8, "ip-10-0-1-17")] }, 1));
+    }
+
     private static MemberTenure Removed(ulong id, string name) => new(id, 0, 1) { Name = name, RemovedTerm = 2 };
 }
