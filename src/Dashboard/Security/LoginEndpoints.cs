@@ -21,7 +21,7 @@ internal static class LoginEndpoints
     /// <summary>The ID of the form with the Sign out button.</summary>
     public const string SignOutForm = "sign-out";
 
-    /// <summary>The field of that form in which a page names the bulk operation that it shows; empty while the operation has no mark yet.</summary>
+    /// <summary>The field of that form in which a dry run names its bulk operation; empty before the operation has started.</summary>
     public const string RunField = "run";
 
     public static void MapLogin(this IEndpointRouteBuilder endpoints)
@@ -92,10 +92,17 @@ internal static class LoginEndpoints
         RedirectToGet(http, "/" + PageLinks.Login);
     }
 
-    /// <summary>A page that shows no bulk operation opens again, with its drafts. An undo comes after the operation that it undoes.</summary>
-    private static string? AddressToStayAt(IFormCollection form, UnfinishedRun[] running) => form[RunField] is [.., var shown]
-        ? new ChangesAddress { Run = RunMark.TryParse(shown) ?? running[^1].Mark }.Link
-        : ReturnAddress.Of(form["to"]);
+    /// <summary>A page without a dry run opens again, with its drafts. Any other leads to a running operation, if possible to its own.</summary>
+    internal static string? AddressToStayAt(IFormCollection form, UnfinishedRun[] running)
+    {
+        if (form[RunField] is not [_, ..] shown)
+        {
+            return ReturnAddress.Of(form["to"]);
+        }
+
+        UnfinishedRun run = running.LastOrDefault(each => shown.Contains(each.Mark.ToString())) ?? running[^1];
+        return (run.IsMarked ? new ChangesAddress { Run = run.Mark } : new ChangesAddress(KeyText.Format(run.Folder))).Link;
+    }
 
     /// <summary>Returns the user's bulk operations that any member is writing. It reads only this member's state, so it needs no quorum.</summary>
     private static async Task<UnfinishedRun[]> FindRunningAsync(HttpContext http)

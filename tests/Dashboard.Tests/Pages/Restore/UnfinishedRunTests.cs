@@ -46,12 +46,12 @@ public sealed class UnfinishedRunTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_page_names_its_run_to_the_sign_out_form_but_not_a_new_dry_run()
+    public void A_page_names_its_run_to_the_sign_out_form()
     {
         const string Field = "input[form=sign-out][name=run]";
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(Rename);
         page.WaitForElement(".bulk__run");
-        Assert.Empty(page.FindAll(Field));
+        Assert.Equal("", page.Find(Field).GetAttribute("value"));
 
         CutShort();
         page = _context.Open<KeysPage>(Rename);
