@@ -11,22 +11,23 @@ namespace WebEtcd.SystemTests.Browser.Journeys;
 public sealed class ClusterLayoutTests(ChromiumFixture chromium)
 {
     [Theory]
-    [InlineData(3, true)]
-    [InlineData(5, true)]
-    [InlineData(3, false)]
-    [InlineData(5, false)]
-    public async Task A_replay_shows_the_members_its_sentence_and_its_controls_together(int members, bool playground)
+    [InlineData(3, "kill")]
+    [InlineData(5, "kill")]
+    [InlineData(3, "stale")]
+    [InlineData(3, null)]
+    [InlineData(5, null)]
+    public async Task A_replay_shows_the_members_its_sentence_and_its_controls_together(int members, string? lesson)
     {
-        await using DemoNode node = await DemoNode.StartAsync(members: members, playground: playground);
+        await using DemoNode node = await DemoNode.StartAsync(members: members, playground: lesson is not null);
         DemoElections.RepeatedPreVotes(node);
-        if (!playground)
+        if (lesson is null)
         {
             node.Observer.Rewrite(CloudHosts.Rename);
         }
 
         await using Window window = await chromium.OpenAsync(node.Address, 1366, 650);
         IPage page = window.Page;
-        await window.GoAsync("/ui/cluster?lesson=kill");
+        await window.GoAsync($"/ui/cluster?lesson={lesson}");
         await page.Locator("[data-scrub]").PressAsync("ArrowRight");
         await Expect(page.Locator("[data-clock]")).ToContainTextAsync("Step");
         await Expect(page.Locator(".election")).Not.ToContainTextAsync(CloudHosts.Domain);
