@@ -7,7 +7,7 @@ internal static class Gate
 {
     public const string Trait = "Gate";
 
-    /// <summary>A slow test of the simulation itself. <c>dotnet test</c> runs it only if a filter selects it.</summary>
+    /// <summary>A slow test of the simulation itself. <c>dotnet test</c> runs it only in a long run, or if a filter selects it.</summary>
     public const string Only = "only";
 
     /// <summary>A test that runs more seeds in the gate than in <c>dotnet test</c>.</summary>
