@@ -69,7 +69,7 @@ public sealed partial class AssetTests
     public void The_error_names_a_missing_part()
     {
         InvalidOperationException error = Assert.Throws<InvalidOperationException>(() => AssetBundle.Scripts.Join(new Dictionary<string, byte[]>()));
-        Assert.Contains("js/keyboard.js", error.Message, StringComparison.Ordinal);
+        Assert.Contains(AssetBundle.Scripts.Parts[0], error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -45,6 +45,7 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
         ("/ui/keys?prefix=/service/pg-main/members/", ".entry__name"),
         ("/ui/keys?prefix=/service/pg-main/members/&key=" + RegistryData.PatroniMember, ".entry__name"),
         ("/ui/keys?prefix=/services/payment-gateway/", ".entry__name"),
+        ("/ui/keys?prefix=/registry/clusterroles/&key=none", ".entry__name"),
         ("/ui/keys?prefix=/tenants/", ".entry__name"),
         ("/ui/keys?prefix=/hosts/ip-10-0-1-17.eu-west-1.compute.internal/", ".tree__name"),
         ("/ui/keys?prefix=/tenants/0190b5a2-7c3e-704a-9c0e-1f3a5d7b9e21/", ".tree__name"),
@@ -97,6 +98,26 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
         await window.ShowAsync("/ui/keys?prefix=/config/cart/&key=/config/cart/timeout");
         await AssertWholeAsync(page, ".entry__value", 2);
         await Expect(page.Locator(".keys__tree")).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task The_second_click_of_a_double_click_hits_none_of_the_rows_that_have_moved()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await RegistryData.FillAsync(node);
+        await using Window window = await chromium.OpenAsync(node.Address, 1366, 650);
+        IPage page = window.Page;
+        await window.GoAsync("/ui/keys?prefix=/registry/pods/checkout/");
+        await page.Locator($"[data-key='{RegistryData.DeploymentPod}'] .entry").ClickAsync();
+        await Expect(page.Locator(".panel__title")).ToHaveTextAsync(RegistryData.DeploymentPod);
+        ILocator otherValue = page.Locator(".keytable__editable[data-text]").Last;
+        await otherValue.HoverAsync();
+        await page.Mouse.DownAsync(new() { ClickCount = 2 });
+        await page.Mouse.UpAsync(new() { ClickCount = 2 });
+        Assert.Equal(0, await page.Locator(".rowedit").CountAsync());
+
+        await otherValue.DblClickAsync();
+        await Expect(page.Locator(".rowedit__input")).ToBeFocusedAsync();
     }
 
     private static async Task AssertWholeAsync(IPage page, string selector, int count)

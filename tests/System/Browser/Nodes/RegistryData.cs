@@ -59,6 +59,15 @@ internal static class RegistryData
             keys.Add(($"/registry/events/checkout/{pod}.17a8b3c4d9f01b2c", "Started", 0));
         }
 
+        string[] roles =
+        [
+            "admin", "system:node", "system:node-proxier", "system:controller:endpoint-controller", "system:controller:endpointslice-controller",
+            "system:controller:endpointslicemirroring-controller", "system:controller:replicaset-controller",
+            "system:controller:replication-controller", "system:certificates.k8s.io:certificatesigningrequests:nodeclient",
+            "system:certificates.k8s.io:certificatesigningrequests:selfnodeclient",
+        ];
+        keys.AddRange(roles.Select(role => ($"/registry/clusterroles/{role}", "rules", 0L)));
+
         // UUIDs of version 7 begin with their time.
         for (int i = 0; i < 6; i++)
         {
