@@ -11,10 +11,14 @@ internal sealed class SimilarNames(IEnumerable<string> names)
     /// <summary>The narrowest column shows this much of a name that is cut at its end. Widths count Latin letters.</summary>
     private const int VisibleWidth = 10;
 
-    private const int MaxKeptWidth = 14;
+    /// <summary>The most that a name may need when all its shared pieces are cut.</summary>
+    private const int MaxCutWidth = 20;
 
-    /// <summary>The characters that are kept on each side of a difference, within its word. The first choice that fits is used.</summary>
-    private static readonly int[] Margins = [4, 2, 0];
+    /// <summary>A cut piece still shows a letter and an ellipsis.</summary>
+    private const int CutPieceWidth = 2;
+
+    /// <summary>How far before a difference its word may begin to be kept, and how many letters after it are kept. The first that fits is used.</summary>
+    private static readonly (int Before, int After)[] Margins = [(15, 4), (15, 0), (4, 4), (4, 0), (0, 0)];
 
     private readonly string[] _sorted = [.. names.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
     private int[]? _sharedWithNext;
@@ -30,10 +34,10 @@ internal sealed class SimilarNames(IEnumerable<string> names)
         }
 
         List<NamePiece> pieces = [];
-        foreach (int margin in Margins)
+        foreach ((int before, int after) in Margins)
         {
-            pieces = Split(name, differences, margin);
-            if (pieces.Sum(piece => piece.IsKept ? WidthOf(piece.Text) : 0) <= MaxKeptWidth)
+            pieces = Split(name, differences, before, after);
+            if (pieces.Sum(piece => piece.IsKept ? WidthOf(piece.Text) : CutPieceWidth) <= MaxCutWidth)
             {
                 break;
             }
@@ -47,18 +51,20 @@ internal sealed class SimilarNames(IEnumerable<string> names)
 
     private static bool IsRightToLeft(char letter) => letter is (>= '\u0590' and <= '\u08ff') or (>= '\ufb1d' and <= '\ufefc');
 
-    private static List<NamePiece> Split(string name, int[] differences, int margin)
+    private static List<NamePiece> Split(string name, int[] differences, int before, int after)
     {
         bool[] isKept = new bool[name.Length];
         foreach (int difference in differences)
         {
             (int start, int end) = (difference, difference + 1);
-            while (start > Math.Max(0, difference - margin) && char.IsLetterOrDigit(name[start - 1]))
+            while (start > 0 && difference - start <= before && char.IsLetterOrDigit(name[start - 1]))
             {
                 start--;
             }
 
-            while (end < Math.Min(name.Length, difference + 1 + margin) && char.IsLetterOrDigit(name[end]))
+            // A word without its first letters is hard to read.
+            start = difference - start <= before ? start : difference;
+            while (end < Math.Min(name.Length, difference + 1 + after) && char.IsLetterOrDigit(name[end]))
             {
                 end++;
             }
@@ -83,7 +89,7 @@ internal sealed class SimilarNames(IEnumerable<string> names)
             }
 
             // An ellipsis would be no shorter than a tiny piece.
-            pieces.Add(new NamePiece(name[start..end], keeps || end - start <= 2));
+            pieces.Add(new NamePiece(name[start..end], keeps || end - start <= CutPieceWidth));
             start = end;
         }
 
