@@ -30,7 +30,7 @@ public sealed class CurlButtonTests : IAsyncDisposable
     [InlineData("prefix=app/", "keys/app/?prefix&delimiter=/&limit=1000", "whole values")]
     [InlineData("prefix=app/&rev=2", "keys/app/?prefix&delimiter=/&limit=1000&revision=2", "replaces the revision")]
     [InlineData("prefix=/registry/pods/", "keys?key=/registry/pods/&prefix&delimiter=/&limit=1000", "whole values")]
-    [InlineData("", "keys?prefix&delimiter=/&limit=1000", "as in “/registry/pods/”")]
+    [InlineData("prefix=/", "keys?key=/&prefix&delimiter=/&limit=1000", "as in “/registry/pods/”")]
     [InlineData("prefix=app/&contains=x", "keys/app/?prefix&delimiter=/&limit=1000", "without “x”")]
     [InlineData("prefix=app/&sort=-size", "keys/app/?prefix&delimiter=/&limit=1000", "sorts by name")]
     [InlineData("prefix=app/&find=a%20%26b%2B", "search?text=a%20%26b%2B&fragments", "look like secrets")]
@@ -41,6 +41,10 @@ public sealed class CurlButtonTests : IAsyncDisposable
         Assert.Equal([path], PathsOf(dialog));
         Assert.Contains(difference, dialog.TextContent, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_root_also_lists_the_keys_with_a_leading_slash() => Assert.Equal(
+        ["keys?prefix&delimiter=/&limit=1000", "keys?key=/&prefix&delimiter=/&limit=1000"], PathsOf(Open<KeysPage>("/ui/keys")));
 
     [Fact]
     public void A_plain_folder_names_no_difference_in_its_rows() =>

@@ -6,17 +6,31 @@ using static WebEtcd.Logic.Formatting.ClientCommands;
 
 namespace WebEtcd.Dashboard.Pages.Keys;
 
-/// <summary>The list of the Keys page as a request of the REST API.</summary>
+/// <summary>The list of the Keys page as requests of the REST API.</summary>
 internal static class KeyRequests
 {
     private const int MaxLimit = 1000;
+    private const byte Slash = (byte)'/';
+    private const string FolderList = "folder list";
 
     /// <param name="rows">The rows of the open folder.</param>
-    public static RestRequest Of(KeysAddress address, IReadOnlyList<FolderEntry> rows) =>
-        address.Find is { } find ? OfSearch(address, find) : OfFolder(address, rows);
+    public static IEnumerable<RestRequest> Of(KeysAddress address, IReadOnlyList<FolderEntry> rows)
+    {
+        if (address.Find is { } find)
+        {
+            return [OfSearch(address, find)];
+        }
 
-    private static RestRequest OfFolder(KeysAddress address, IReadOnlyList<FolderEntry> rows) => new(
-        "folder list",
+        // At the root, the page shows the content of the folder "/" in its place.
+        FolderEntry[] inSlash = address.Prefix.Length == 0 ? [.. rows.Where(row => row.Name is [Slash, ..])] : [];
+        KeysAddress slash = address with { Prefix = [Slash] };
+        return inSlash.Length == 0 ? [OfFolder(FolderList, address, rows)]
+            : inSlash.Length == rows.Count ? [OfFolder(FolderList, slash, inSlash)]
+            : [OfFolder(FolderList, address, rows.Where(row => row.Name is not [Slash, ..])), OfFolder("list of the folder /", slash, inSlash)];
+    }
+
+    private static RestRequest OfFolder(string subject, KeysAddress address, IEnumerable<FolderEntry> rows) => new(
+        subject,
         PathOf("keys", address.Prefix, "prefix", "delimiter=/", Parameter("limit", MaxLimit), Parameter("revision", address.Revision)),
         rows.FirstOrDefault(row => SpansLevels(row, address)) is { } joined
             ? $"The command lists one level, while the page joins some levels, as in “{KeyText.Format(joined.Name)}”."
@@ -47,5 +61,5 @@ internal static class KeyRequests
     }
 
     private static bool SpansLevels(FolderEntry row, KeysAddress address) =>
-        row.Name.AsSpan().Count((byte)'/') - address.Prefix.AsSpan().Count((byte)'/') > (row.IsFolder ? 1 : 0);
+        row.Name.AsSpan().Count(Slash) - address.Prefix.AsSpan().Count(Slash) > (row.IsFolder ? 1 : 0);
 }

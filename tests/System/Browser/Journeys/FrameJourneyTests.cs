@@ -70,10 +70,11 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         Assert.StartsWith("live", await FocusedAsync(page), StringComparison.Ordinal);
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("show-secrets", await page.EvaluateAsync<string>("document.activeElement.name"));
-        await page.Keyboard.PressAsync("Tab");
-        Assert.Equal("Folder actions ▾", await FocusedAsync(page));
-        await page.Keyboard.PressAsync("Tab");
-        Assert.Equal("New key", await FocusedAsync(page));
+        foreach (string button in new[] { "Watch", "curl", "Folder actions ▾", "New key" })
+        {
+            await page.Keyboard.PressAsync("Tab");
+            Assert.Equal(button, await FocusedAsync(page));
+        }
 
         // Escape closes the menu, and leaves the key open.
         ILocator more = page.GetByRole(AriaRole.Button, new() { Name = "More actions" });

@@ -84,7 +84,7 @@ public sealed class SurroundingsJourneyTests(ChromiumFixture chromium)
 
         // The next page removes translated nodes, and its button changes one.
         await page.Locator("nav a[href$='ui/changes']").First.ClickAsync();
-        ILocator pause = page.Locator(".page-head__actions button").First;
+        ILocator pause = page.Locator(".page-head__actions button").Last;
         await Expect(pause).ToHaveTextAsync("Pause");
         await page.EvaluateAsync(Translate);
         await Expect(page.Locator("main font").Filter(new() { HasTextRegex = new("greeting|morning") })).ToHaveCountAsync(0);
