@@ -6,7 +6,6 @@ using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Leases;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;

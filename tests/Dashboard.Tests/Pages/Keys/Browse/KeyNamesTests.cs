@@ -1,7 +1,6 @@
 using Bunit;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Keys.Browse;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Browse;
