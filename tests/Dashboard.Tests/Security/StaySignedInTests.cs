@@ -35,8 +35,11 @@ public sealed class StaySignedInTests
     public void An_operation_without_marks_leads_to_the_changes_of_its_folder() =>
         Assert.Equal("ui/changes?prefix=new/", AddressFor("", First with { IsMarked = false }));
 
-    private static UnfinishedRun RunAt(long revision) =>
-        new(new RunMark(RunKind.Rename, revision, 1), new RunRecord { Intent = new() { Folder = ByteString.CopyFromUtf8("new/") } }, IsRunning: true, IsMarked: true);
+    private static UnfinishedRun RunAt(long revision) => new(
+        new RunMark(RunKind.Rename, revision, 1),
+        new RunRecord { Intent = new() { Folder = ByteString.CopyFromUtf8("new/") } },
+        IsRunning: true,
+        IsMarked: true);
 
     private static string ChangesOf(UnfinishedRun run) => new ChangesAddress { Run = run.Mark }.Link;
 

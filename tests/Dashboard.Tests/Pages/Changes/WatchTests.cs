@@ -99,12 +99,12 @@ public sealed class WatchTests : IAsyncDisposable
     public async Task A_paused_list_counts_the_matching_changes()
     {
         IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
-        await page.InvokeAsync(() => page.Find(".page-head button").Click());
+        await page.InvokeAsync(() => page.FindAll(".page-head button")[^1].Click());
         _context.Store.Put("/a", "elsewhere");
         _context.Store.Put("/c", "near");
         page.WaitForAssertion(() => Assert.Equal(["1 waiting"], Texts(page, ".changes__waiting")));
         Assert.Equal(["far"], Texts(page, ".change__value"));
-        await page.InvokeAsync(() => page.Find(".page-head button").Click());
+        await page.InvokeAsync(() => page.FindAll(".page-head button")[^1].Click());
         page.WaitForAssertion(() => Assert.Equal(["near", "far"], Texts(page, ".change__value")));
         Assert.Empty(page.FindAll(".changes__waiting"));
     }

@@ -82,7 +82,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
         Assert.Empty(_playground.Done);
 
         _context.Render<NavMenu>();
-        page.WaitForAssertion(() => Assert.Empty(page.FindAll("[data-experiment], .page-head .button")), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll("[data-experiment], .page-head a.button")), DashboardContext.Patience);
         callers.AllAreRoot = true;
         _context.Render<NavMenu>();
         page.WaitForAssertion(() => Assert.NotEmpty(page.FindAll("[data-experiment]")), DashboardContext.Patience);
