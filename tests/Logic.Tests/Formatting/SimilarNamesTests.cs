@@ -15,7 +15,9 @@ public sealed class SimilarNamesTests
     [InlineData("max_connections_per_host timeout", "max_connections_per_host")]
     [InlineData("checkout-7d9f8b6c5d-2xk4p", "checkout-7d9f8b6c5d-2xk4p")]
     [InlineData("华东订单服务配置中心一号 华东订单服务配置中心二号", "华东订单服务配置中心[一号]")]
-    [InlineData("सेवा-विन्यास-केंद्र-दूसरा सेवा-विन्यास-केंद्र-पहला", "सेवा-विन्यास-केंद्र-[दू]सरा")]
+    [InlineData(
+        "सेवा-विन्यास-केंद्र-दूसरा सेवा-विन्यास-केंद्र-पहला",
+        "सेवा-विन्यास-केंद्र-[दू]सरा")]
     [InlineData("שירות-הזמנות-ראשון שירות-הזמנות-שני", "שירות-הזמנות-ראשון")]
     public void The_words_that_differ_are_kept(string list, string expected)
     {
