@@ -20,6 +20,7 @@ internal sealed partial class HostedNode(
     Proposer proposer,
     NodeDescription description,
     MemberAnnouncement announcement,
+    AnnouncementWait announcementWait,
     LeadershipTransfer transfer,
     LeaderHandover handover,
     IEnumerable<PeerCall> peerCalls,
@@ -34,8 +35,9 @@ internal sealed partial class HostedNode(
     private long _removedAt;
 
     /// <summary>
-    /// The client port opens when this method returns: after all committed entries are applied, since reads would be stale before. Without a quorum, the port
-    /// opens after <see cref="QuorumTimeout"/>, so that the dashboard can show which members are missing.
+    /// The client port opens when this method returns: after all committed entries are applied, since reads would be stale before,
+    /// and after the <see cref="AnnouncementWait"/>. Without a quorum, the port opens after <see cref="QuorumTimeout"/>,
+    /// so that the dashboard can show which members are missing.
     /// </summary>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -43,13 +45,18 @@ internal sealed partial class HostedNode(
         node.Start(new ServiceHooks(peerCalls, quota.RaiseAlarm, StopRemovedMember));
         WarmUp.Begin(node);
 
-        await WaitUntilCurrentAsync(cancellationToken);
+        bool isCurrent = await WaitUntilCurrentAsync(cancellationToken);
         node.Consensus.State.Leader.CountFromNow();
         await base.StartAsync(cancellationToken);
+        if (isCurrent)
+        {
+            await Task.WhenAny(announcementWait.WaitAsync(cancellationToken), node.FailStop.Failed).Unwrap();
+        }
     }
 
-    /// <summary>Waits until this member has applied every write that was acknowledged before, unless there is no quorum, or the node is stopping.</summary>
-    private async Task WaitUntilCurrentAsync(CancellationToken cancellation)
+    /// <summary>Waits until this member has applied every write that was acknowledged before.</summary>
+    /// <returns>False if there is no quorum, or the node has diverged or is stopping.</returns>
+    private async Task<bool> WaitUntilCurrentAsync(CancellationToken cancellation)
     {
         while (!node.FailStop.HasFailed && !cancellation.IsCancellationRequested)
         {
@@ -58,19 +65,19 @@ internal sealed partial class HostedNode(
             try
             {
                 await node.Consensus.Reads.WaitAsync(timeoutOrStop.Token);
-                return;
+                return true;
             }
             catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
             {
                 if (node.Consensus.State.IsDiverged)
                 {
-                    return;
+                    return false;
                 }
 
                 if (node.Consensus.State.LeaderId == 0 && node.Consensus.Apply.Backlog == 0)
                 {
                     OpensWithoutQuorum();
-                    return;
+                    return false;
                 }
             }
             catch (EtcdException)
@@ -78,6 +85,8 @@ internal sealed partial class HostedNode(
                 // The request timed out, because this member is still applying a long log. The loop asks again.
             }
         }
+
+        return false;
     }
 
     private void StopRemovedMember()
@@ -102,6 +111,7 @@ internal sealed partial class HostedNode(
             try
             {
                 await AnnounceAsync(context, mustAnnounce);
+                announcementWait.MarkAnnounced();
                 await WaitForUpgradeOrNewLimitAsync(upgrade, stoppingToken);
                 upgrade = node.Peers.DataDirectories.NextUpgrade;
                 mustAnnounce = true;

@@ -273,6 +273,7 @@ internal static partial class NodeServices
         services.AddSingleton(p => new LeaderObserver(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<WatchService>()));
         services.AddSingleton<ILockService>(p => new LockService(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<KeyValueService>()));
         services.AddSingleton<IElectionService>(p => new ElectionService(p.GetRequiredService<LeaseQueue>(), p.GetRequiredService<LeaderObserver>(), p.GetRequiredService<KeyValueService>()));
+        services.AddSingleton<AnnouncementWait>();
         services.AddSingleton<INodeHealth, NodeHealth>();
         services.AddSingleton<ClusterService>();
         services.AddSingleton<IClusterService>(p => p.GetRequiredService<ClusterService>());

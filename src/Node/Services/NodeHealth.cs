@@ -17,6 +17,7 @@ internal sealed class NodeHealth(
     ConsensusState state,
     ResponseHeaders headers,
     IPeerTransport peers,
+    AnnouncementWait announcementWait,
     TimeProvider time) : INodeHealth
 {
     private static readonly RangeRequest ProbeRequest = new() { Key = Google.Protobuf.ByteString.CopyFromUtf8("a"), Limit = 1, KeysOnly = true };
@@ -49,6 +50,7 @@ internal sealed class NodeHealth(
     public async ValueTask LinearizableReadAsync(CancellationToken cancellation)
     {
         await reads.WaitAsync(new CallContext { Cancellation = cancellation });
+        await announcementWait.WaitAsync(cancellation);
         if (standby.SourceBarrier is { } barrier)
         {
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

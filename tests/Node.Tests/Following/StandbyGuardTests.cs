@@ -35,6 +35,7 @@ public sealed class StandbyGuardTests
     public async Task Reads_and_health_need_the_source_only_if_writes_are_forwarded(bool forwardsWrites)
     {
         await using AuthNode node = await AuthNode.StartAsync(_follow, $"--follow-forward-writes={forwardsWrites}");
+        node.Get<AnnouncementWait>().MarkAnnounced();
         KeyReadBarrier reads = node.Get<KeyReadBarrier>();
 
         EtcdError?[] errors = await Task.WhenAll(

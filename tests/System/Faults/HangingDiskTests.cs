@@ -72,14 +72,6 @@ public sealed class HangingDiskTests : ClusterTest
         Tell($"seed {seed}: {faults.Summary}; {run.Summary}");
     }
 
-    private static void SkipWithoutSlowDisks()
-    {
-        if (SlowDisk.FindObstacle() is { } obstacle)
-        {
-            Assert.Skip(obstacle);
-        }
-    }
-
     private static Task PutEverywhereAsync(ServerCluster cluster) => Task.WhenAll(cluster.Members.Select(member => Eventually.TrueAsync(
         $"a put at {member.Name}", async () => (await member.Client.PutAsync(Requests.Put("synced", member.Name), Eventually.Deadline)).IsOk)));
 

@@ -1,3 +1,5 @@
+using WebEtcd.Bench.Disks;
+
 namespace WebEtcd.SystemTests.Harness;
 
 /// <summary>
@@ -38,6 +40,14 @@ public abstract class ClusterTest : IAsyncDisposable
         ServerCluster cluster = Prepare(options ?? new ClusterOptions());
         await cluster.StartAsync();
         return cluster;
+    }
+
+    private protected static void SkipWithoutSlowDisks()
+    {
+        if (SlowDisk.FindObstacle() is { } obstacle)
+        {
+            Assert.Skip(obstacle);
+        }
     }
 
     /// <summary>Adds a line to the output of the test.</summary>
