@@ -167,16 +167,24 @@ internal sealed class ElectionPageCheck
         // A leader that has a successor ends with its last heartbeat.
         bool hasSuccessor = shown.Role == "leader" && History.LeaderTerms.Any(term => term.Term > shown.Term && _run.TimeOf(term.From) <= timeUs + TieUs);
         bool isNoticed = timeUs > silentFromUs + DetectionUs && !StatesBetween(_view.ServingMemberId, silentFromUs, timeUs).Any(state => state.IsSilent);
+
+        // Other members pass on the events that they fetched while the serving member was cut off, so the page may know a later state.
+        long lastSequence = LastFetchedSequence(member, epoch);
+        IEnumerable<TrueState> lastFetched = life
+            .Where(state => state.Epoch == epoch && state.FromUs <= timeUs && state.Sequence <= lastSequence)
+            .TakeLast(1);
         return timeUs >= silentFromUs - FetchDelayUs && !hasSuccessor && !isNoticed
-            && StatesBetween(member, silentFromUs - FetchDelayUs, silentFromUs).Any(shown.Matches);
+            && StatesBetween(member, silentFromUs - FetchDelayUs, silentFromUs).Concat(lastFetched).Any(shown.Matches);
     }
 
     /// <summary>The epoch of the last life that has begun.</summary>
     private long EpochAt(ulong member, double timeUs) => _run.StatesOf(member).Last(state => state.FromUs <= timeUs && state.Epoch != 0).Epoch;
 
     private bool HasUnfetchedEvents(ulong member, List<TrueState> life) =>
-        _view.RecentEvents.Where(item => item.MemberId == member && item.Epoch == life[0].Epoch).Select(item => item.Sequence).DefaultIfEmpty().Max()
-        < life.Where(state => !state.IsSilent).Select(state => state.Sequence).DefaultIfEmpty().Max();
+        LastFetchedSequence(member, life[0].Epoch) < life.Where(state => !state.IsSilent).Select(state => state.Sequence).DefaultIfEmpty().Max();
+
+    private long LastFetchedSequence(ulong member, long epoch) =>
+        _view.RecentEvents.Where(item => item.MemberId == member && item.Epoch == epoch).Select(item => item.Sequence).DefaultIfEmpty().Max();
 
     private IEnumerable<TrueState> StatesBetween(ulong member, double fromUs, double untilUs)
     {
