@@ -96,6 +96,17 @@ public sealed class DataDirectoryTests
         ForeignFiles.ThrowIfBesideOtherData(_disk, inner);
     }
 
+    [Theory]
+    [InlineData("member")]
+    [InlineData("member/")]
+    public void The_member_folder_as_a_data_directory_is_refused_with_the_right_path(string folder)
+    {
+        Live();
+        string given = Path.Combine(StorageWorld.Root, folder);
+        StorageException refusal = Assert.Throws<StorageException>(() => ForeignFiles.ThrowIfBesideOtherData(_disk, given));
+        Assert.EndsWith($"Use --data-dir {Path.GetDirectoryName(Path.TrimEndingDirectorySeparator(given))}", refusal.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_member_that_is_being_replaced_starts_below_other_data()
     {

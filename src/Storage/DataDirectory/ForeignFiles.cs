@@ -47,10 +47,11 @@ public static class ForeignFiles
             && !(disk.DirectoryExists(root) && disk.List(root).Any(RemovedData.IsOfRemovedMember)))
         {
             string member = Path.Combine(parent, DirectoryLayout.MemberName);
-            throw new StorageException(
-                $"has no data, but {member} has. If that data is meant for this member, move the 'member' folder into this directory. "
-                    + "If it is obsolete, rename it. If another server uses it, choose a data directory elsewhere",
-                root);
+            string reason = member == root
+                ? $"is the 'member' folder of a data directory. Use --data-dir {parent}"
+                : $"has no data, but {member} has. If that data is meant for this member, move the 'member' folder into this directory. "
+                    + "If it is obsolete, rename it. If another server uses it, choose a data directory elsewhere";
+            throw new StorageException(reason, root);
         }
     }
 
