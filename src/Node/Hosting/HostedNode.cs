@@ -50,7 +50,16 @@ internal sealed partial class HostedNode(
         await base.StartAsync(cancellationToken);
         if (isCurrent)
         {
-            await Task.WhenAny(announcementWait.WaitAsync(cancellationToken), node.FailStop.Failed).Unwrap();
+            await WaitUntilAnnouncedAsync(cancellationToken);
+        }
+    }
+
+    private async Task WaitUntilAnnouncedAsync(CancellationToken cancellation)
+    {
+        await Task.WhenAny(announcementWait.WaitAsync(cancellation), node.FailStop.Failed).Unwrap();
+        if (!announcementWait.IsAnnounced && !node.FailStop.HasFailed)
+        {
+            OpensWithoutAnnouncement(AnnouncementWait.Limit.TotalSeconds);
         }
     }
 
@@ -180,6 +189,12 @@ internal sealed partial class HostedNode(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The cluster has no quorum yet: the client port opens without it, unless it must wait for authentication")]
     private partial void OpensWithoutQuorum();
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The announcement of this member's name and client URLs is not committed after {Seconds} s: the client port opens without it. "
+            + "Check the members' disks with 'webetcd doctor'")]
+    private partial void OpensWithoutAnnouncement(double seconds);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory is left as it is")]
     private partial void Removed(ulong member);

@@ -2,7 +2,7 @@ namespace WebEtcd.Node.Services;
 
 /// <summary>
 /// Delays the opening of the client port and the first health checks until this member has announced its name, client URLs and version.
-/// Otherwise a client could find a healthy member listed as unstarted. etcd too serves its client port only after that. Thread-safe.
+/// Otherwise a client could find a healthy member listed as unstarted. etcd waits for its name and client URLs too. Thread-safe.
 /// </summary>
 internal sealed class AnnouncementWait(TimeProvider time)
 {
@@ -11,6 +11,8 @@ internal sealed class AnnouncementWait(TimeProvider time)
 
     private readonly TaskCompletionSource _announced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task? _ended;
+
+    public bool IsAnnounced => _announced.Task.IsCompleted;
 
     public void MarkAnnounced() => _announced.TrySetResult();
 

@@ -19,6 +19,7 @@ public sealed class AnnouncementWaitTests
 
         wait.MarkAnnounced();
         await waiting.WaitAsync(Deadline, TestContext.Current.CancellationToken);
+        Assert.True(wait.IsAnnounced);
     }
 
     [Fact]
@@ -30,6 +31,7 @@ public sealed class AnnouncementWaitTests
 
         await waiting.WaitAsync(Deadline, TestContext.Current.CancellationToken);
         Assert.True(wait.WaitAsync(CancellationToken.None).IsCompletedSuccessfully);
+        Assert.False(wait.IsAnnounced);
     }
 
     [Fact]

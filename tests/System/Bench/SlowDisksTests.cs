@@ -19,7 +19,7 @@ public sealed class SlowDisksTests : IDisposable
     [InlineData("fdatasync")]
     public async Task A_sync_hangs_until_the_disk_is_released(string call)
     {
-        SkipWithoutSlowDisks();
+        ClusterTest.SkipWithoutSlowDisks();
         var start = new ProcessStartInfo("dd", ["if=/dev/zero", $"of={_directory["file"]}", "count=1", "status=none", $"conv={call}"]);
         var disk = new SlowDisk { IsHanging = true };
         using Process hanging = disk.Start(start)!;
@@ -36,7 +36,7 @@ public sealed class SlowDisksTests : IDisposable
     [Fact]
     public async Task Every_call_is_counted_and_puts_wait_for_slow_disks()
     {
-        SkipWithoutSlowDisks();
+        ClusterTest.SkipWithoutSlowDisks();
         string program = ServerProgram.Target() is { FirstArguments: [var assembly] } ? assembly : ServerProgram.Target().File;
         var flags = new Flags(["--system=webetcd", "--webetcd", program, "--cases=all-slow", "--warmup=0", "--directory", _directory.Root]);
         SlowDisksOptions options = SlowDisksOptions.Parse(flags) with { Seconds = 1 };
@@ -55,20 +55,12 @@ public sealed class SlowDisksTests : IDisposable
     [InlineData("compare", "--sync-delay-ms=5")]
     public async Task A_system_that_cannot_delay_syncs_is_refused(string command, string flag)
     {
-        SkipWithoutSlowDisks();
+        ClusterTest.SkipWithoutSlowDisks();
         string bench = typeof(SlowDisk).Assembly.Location;
         var start = new ProcessStartInfo("dotnet", [bench, command, flag, "--etcd", bench, "--webetcd", bench]) { RedirectStandardError = true };
         using Process refused = new SlowDisk().Start(start)!;
         Assert.StartsWith("webetcd-bench: cannot delay syncs: ", await refused.StandardError.ReadToEndAsync().Soon(), StringComparison.Ordinal);
         await refused.WaitForExitAsync().Soon();
         Assert.Equal(1, refused.ExitCode);
-    }
-
-    private static void SkipWithoutSlowDisks()
-    {
-        if (SlowDisk.FindObstacle() is { } obstacle)
-        {
-            Assert.Skip(obstacle);
-        }
     }
 }

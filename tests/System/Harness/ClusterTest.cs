@@ -42,7 +42,7 @@ public abstract class ClusterTest : IAsyncDisposable
         return cluster;
     }
 
-    private protected static void SkipWithoutSlowDisks()
+    internal static void SkipWithoutSlowDisks()
     {
         if (SlowDisk.FindObstacle() is { } obstacle)
         {

@@ -7,6 +7,9 @@ namespace WebEtcd.SystemTests.Operations;
 /// <summary>A new member is listed as started once it serves. Slow syncs widen the gap between its first read and its announcement.</summary>
 public sealed class AnnouncementTests : ClusterTest
 {
+    /// <summary>The warning about a missing quorum has these words too. A member logs that one if the hanging leader falls silent first.</summary>
+    private const string Warning = "the client port opens without it";
+
     [Fact]
     public async Task The_first_response_of_a_new_member_lists_its_name_and_client_URL()
     {
@@ -17,6 +20,7 @@ public sealed class AnnouncementTests : ClusterTest
         Member listed = await FirstOwnRowAsync(member);
         Assert.Equal(member.Name, listed.Name);
         Assert.Equal([member.Ports.ClientUrl], listed.ClientURLs);
+        Assert.DoesNotContain("is not committed", member.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -31,6 +35,28 @@ public sealed class AnnouncementTests : ClusterTest
         cluster.Launch(cluster.Members[1]);
         await first.WaitHealthyAsync();
         Assert.Equal(first.Name, (await FirstOwnRowAsync(first)).Name);
+    }
+
+    [Fact]
+    public async Task A_member_whose_announcement_hangs_opens_its_port_with_a_warning()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd waits for its announcement without a limit");
+        SkipWithoutSlowDisks();
+        ServerCluster cluster = await StartAsync(new ClusterOptions { HasSlowDisks = true, Flags = ["--election-timeout=2000"] });
+        ClusterMember leader = await cluster.LeaderAsync();
+        ClusterMember moved = cluster.Members.First(member => member != leader);
+        await moved.TerminateAsync();
+
+        List<ClusterMember> others = [.. cluster.Running];
+        others.ForEach(member => member.Disk!.IsHanging = true);
+        string newUrl = $"http://localhost:{moved.Ports.Client}";
+        moved.OwnFlags = [$"--advertise-client-urls={newUrl}"];
+        cluster.Launch(moved);
+        Assert.Equal([moved.Ports.ClientUrl], (await FirstOwnRowAsync(moved)).ClientURLs);
+        await Eventually.TrueAsync("the warning", () => Task.FromResult(moved.Process.Output.Contains(Warning, StringComparison.Ordinal)));
+
+        others.ForEach(member => member.Disk!.IsHanging = false);
+        await Eventually.TrueAsync("the new client URL", async () => (await FirstOwnRowAsync(moved)).ClientURLs.Contains(newUrl));
     }
 
     private ServerCluster PrepareSlowCluster(int size)
