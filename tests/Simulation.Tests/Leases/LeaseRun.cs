@@ -75,7 +75,7 @@ internal sealed class LeaseRun(LeaseWorld world)
         clients.Stop();
         world.RunUntil(() => world.Members.Values.All(static member => member.Life!.State.Leases.Count == 0));
         _guarantees.CheckExpiries();
-        world.RequireFreeForwardingSlots();
+        world.AwaitFreeForwardingSlots();
     }
 
     private void Cause(LeaseFault fault, long durationUs)

@@ -107,6 +107,21 @@ public sealed class LeaseScenarioTests
     }
 
     [Fact]
+    public void A_cut_off_follower_frees_its_forwarding_slot_when_its_retries_end()
+    {
+        using LeaseWorld world = Start();
+        long id = world.Grant(1, 60)[0];
+        MemberLife follower = world.Followers[0].Life!;
+        world.CutOff(follower.Member);
+        SimulatedStream stream = Renew(world, follower, [id]);
+        world.RunFor(4 * Second);
+        Assert.Throws<InvalidOperationException>(world.RequireFreeForwardingSlots);
+
+        world.AwaitFreeForwardingSlots();
+        world.RunUntil(() => stream.IsOver);
+    }
+
+    [Fact]
     public void A_late_revocation_holds_back_no_other_response() =>
         Assert.Equal([0, 60], RenewBehindExpiredLease(new LeaseTampering()));
 

@@ -133,14 +133,31 @@ internal class SimulatedWorld
         }
     }
 
+    /// <summary>
+    /// Call it when the clients have stopped. A member without a leader retries their last renewals for some seconds, and holds their slots meanwhile.
+    /// </summary>
+    public void AwaitFreeForwardingSlots()
+    {
+        long end = Scheduler.NowUs + (60 * WorldSettings.Second);
+        while (_members.Values.Any(UsesForwardingSlots))
+        {
+            if (!Scheduler.RunNext(end))
+            {
+                RequireFreeForwardingSlots();
+            }
+        }
+    }
+
     /// <summary>Call it when all renewals have ended. A follower whose slots leak stops forwarding renewals for good.</summary>
     public void RequireFreeForwardingSlots()
     {
-        if (_members.Values.FirstOrDefault(static member => member.Life?.Services.UsedForwardingSlots > 0) is { } leaking)
+        if (_members.Values.FirstOrDefault(UsesForwardingSlots) is { } leaking)
         {
             throw new InvalidOperationException($"member {leaking.Id} keeps {leaking.Life!.Services.UsedForwardingSlots} forwarding slots");
         }
     }
+
+    private static bool UsesForwardingSlots(SimulatedMember member) => member.Life?.Services.UsedForwardingSlots > 0;
 
     /// <summary>Starts a member that is down. If its disk fails during that, it is down again.</summary>
     public virtual void Start(SimulatedMember member)

@@ -86,10 +86,13 @@ internal sealed class SimulationRun
         if (isWell)
         {
             Drain();
-            World.RequireFreeForwardingSlots();
         }
 
         Judge(isWell);
+        if (isWell)
+        {
+            World.AwaitFreeForwardingSlots();
+        }
     }
 
     private void StartClients()
