@@ -45,7 +45,7 @@ internal sealed class LeaderPresence(TimeProvider time, TimeSpan electionTimeout
         }
     }
 
-    /// <summary>Counts the time without a leader anew. Call it when the client port opens, since the start has used it up.</summary>
+    /// <summary>Counts the time without a leader anew. Call it when the start stops waiting for a quorum, since that wait has used it up.</summary>
     public void CountFromNow() => _absence?.Since = time.GetTimestamp();
 
     /// <summary>Waits until a leader is known, and returns true. Returns false as soon as <see cref="IsLost"/>.</summary>

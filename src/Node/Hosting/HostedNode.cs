@@ -192,8 +192,8 @@ internal sealed partial class HostedNode(
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The announcement of this member's name and client URLs is not committed after {Seconds} s: the client port opens without it. "
-            + "Check the members' disks with 'webetcd doctor'")]
+        Message = "The announcement of this member's name and client URLs is not committed after {Seconds} s: the client port opens without it, "
+            + "unless it must wait for authentication. Check the members' disks with 'webetcd doctor'")]
     private partial void OpensWithoutAnnouncement(double seconds);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory is left as it is")]

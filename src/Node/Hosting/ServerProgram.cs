@@ -28,7 +28,7 @@ namespace WebEtcd.Node.Hosting;
 /// The server: reads the options, builds the web host, runs it until a signal stops it, and returns the exit code: 0 stopped, 1 failed, 2 bad options.
 /// <para>
 /// The order of a start: the data directory is opened while the host is built; <see cref="NodeServices"/> creates the node (<see cref="NodeRuntime"/>); the hosted
-/// services start, among them <see cref="HostedNode"/>, which starts the node's threads and waits until the log is applied;
+/// services start, among them <see cref="HostedNode"/>, which starts the node's threads and waits until the log is applied and the member announced;
 /// then the client port opens. <see cref="StopOrder"/> has the order of a stop.
 /// </para>
 /// </summary>

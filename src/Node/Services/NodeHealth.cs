@@ -96,6 +96,6 @@ internal interface INodeHealth
     /// <summary>etcd's check of liveness. Throws by the watchdog's rule. It reads no key, since a read could hang before that rule applies.</summary>
     ValueTask SerializableReadAsync(CancellationToken cancellation);
 
-    /// <summary>Reads a key after a quorum has confirmed the leader, with root's permissions. Throws if the read fails.</summary>
+    /// <summary>Reads a key as root, after a quorum has confirmed the leader and the <see cref="AnnouncementWait"/> has ended. Throws if that fails.</summary>
     ValueTask LinearizableReadAsync(CancellationToken cancellation);
 }

@@ -26,7 +26,7 @@ public sealed class AnnouncementTests : ClusterTest
     [Fact]
     public async Task A_member_that_opened_its_port_without_a_quorum_has_its_name_once_it_is_healthy()
     {
-        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd serves nothing without a quorum");
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd serves no clients until its announcement is committed");
         ServerCluster cluster = PrepareSlowCluster(size: 2);
         ClusterMember first = cluster.Members[0];
         cluster.Launch(first);
