@@ -3,6 +3,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Membership;
 
 namespace WebEtcd.Node.Services.Inspection;
@@ -162,15 +163,15 @@ internal static class LeaseText
         switch (request)
         {
             case { LeaseGrant: { } grant }:
-                items.Add("grant", $"lease {(ulong)grant.ID:x} for {grant.TTL} s");
+                items.Add("grant", $"lease {QueueKey.Hex(grant.ID)} for {grant.TTL} s");
                 return RaftEntryKind.LeaseGrant;
             case { LeaseRevoke: { } revoke }:
-                items.Add("revoke", $"lease {(ulong)revoke.ID:x}");
+                items.Add("revoke", $"lease {QueueKey.Hex(revoke.ID)}");
                 return RaftEntryKind.LeaseRevoke;
             case { LeaseCheckpoint: { } checkpoint }:
                 foreach (LeaseCheckpoint lease in checkpoint.Checkpoints)
                 {
-                    items.Add("note", $"lease {(ulong)lease.ID:x} has {lease.RemainingTTL} s left");
+                    items.Add("note", $"lease {QueueKey.Hex(lease.ID)} has {lease.RemainingTTL} s left");
                 }
 
                 return RaftEntryKind.LeaseCheckpoint;

@@ -2,6 +2,7 @@ using System.Globalization;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Services.Inspection;
 
@@ -28,7 +29,7 @@ internal sealed class RaftItemList
 
     public void Put(string word, PutRequest put)
     {
-        string lease = put.IgnoreLease ? "keeps its lease" : put.Lease != 0 ? $"lease {(ulong)put.Lease:x}" : "";
+        string lease = put.IgnoreLease ? "keeps its lease" : put.Lease != 0 ? $"lease {QueueKey.Hex(put.Lease)}" : "";
         string value = put.IgnoreValue ? "keeps its value" : "";
         Add(word, put.Key, ByteString.Empty, put.IgnoreValue ? NoValue : put.Value.Length, string.Join(", ", new[] { value, lease }.Where(static text => text.Length > 0)));
     }
@@ -86,7 +87,7 @@ internal sealed class RaftItemList
             Compare.Types.CompareTarget.Version => ("version", Format(compare.Version), NoValue),
             Compare.Types.CompareTarget.Create => ("create revision", Format(compare.CreateRevision), NoValue),
             Compare.Types.CompareTarget.Mod => ("mod revision", Format(compare.ModRevision), NoValue),
-            Compare.Types.CompareTarget.Lease => ("lease", ((ulong)compare.Lease).ToString("x", CultureInfo.InvariantCulture), NoValue),
+            Compare.Types.CompareTarget.Lease => ("lease", QueueKey.Hex(compare.Lease), NoValue),
             _ => ("value", "a value", compare.Value.Length),
         };
         return ($"{target} {operatorText} {expected}", bytes);

@@ -11,6 +11,21 @@ namespace WebEtcd.Node.Tests.Services.Inspection;
 public sealed class RaftLogServiceTests
 {
     [Fact]
+    public async Task A_negative_lease_ID_is_written_as_on_the_other_pages()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        await node.Leases.GrantAsync(new LeaseGrantRequest { ID = -77, TTL = 60 }, CallContext.None);
+        var put = new PutRequest { Key = AuthNode.Bytes("/a"), Lease = -77 };
+        var compare = new Compare { Key = put.Key, Target = Compare.Types.CompareTarget.Lease, Lease = -77 };
+        await node.Keys.TxnAsync(new TxnRequest { Compare = { compare }, Failure = { new RequestOp { RequestPut = put } } }, CallContext.None);
+        await node.Leases.RevokeAsync(new LeaseRevokeRequest { ID = -77 }, CallContext.None);
+
+        IEnumerable<string> notes = (await ReadAsync(node, 0, 50)).Entries.SelectMany(entry => entry.Items).Select(item => item.Note);
+
+        Assert.Equal(4, notes.Count(note => note.Contains(" -4d", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task Entries_are_decoded_with_the_sizes_of_values_only()
     {
         await using AuthNode node = await AuthNode.StartAsync();
