@@ -22,9 +22,10 @@ public sealed class DiskSyncTests : IDisposable
     [Fact]
     public void A_directory_is_synced_and_a_missing_one_is_reported()
     {
-        DiskSync.SyncDirectory(_root.FullName);
+        var disk = new PhysicalDisk();
+        disk.SyncDirectory(_root.FullName);
         string missing = Path.Combine(_root.FullName, "missing");
-        Assert.Contains(missing, Assert.Throws<IOException>(() => DiskSync.SyncDirectory(missing)).Message, StringComparison.Ordinal);
+        Assert.Contains(missing, Assert.Throws<IOException>(() => disk.SyncDirectory(missing)).Message, StringComparison.Ordinal);
     }
 
     [Theory]

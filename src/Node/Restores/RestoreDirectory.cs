@@ -14,7 +14,7 @@ internal sealed class RestoreDirectory : IDisposable
     private const string MemberName = "member";
     private readonly string _directory;
     private readonly string? _logDirectory;
-    private readonly PhysicalDisk _disk = new();
+    private readonly IDisk _disk;
     private readonly string _nearestDirectory;
     private IDisposable? _lock;
     private bool _isDirectoryNew;
@@ -23,8 +23,9 @@ internal sealed class RestoreDirectory : IDisposable
 
     /// <param name="logDirectory">The directory of the write-ahead log; null to put the log into the data directory.</param>
     /// <exception cref="IOException">The directory is not empty.</exception>
-    public RestoreDirectory(string directory, string? logDirectory)
+    public RestoreDirectory(string directory, string? logDirectory, IDisk disk)
     {
+        _disk = disk;
         _directory = FullPath(directory);
         _logDirectory = logDirectory is null || FullPath(logDirectory) == Path.Combine(Member, "wal") ? null : FullPath(logDirectory);
         RequireEmpty();
@@ -45,7 +46,7 @@ internal sealed class RestoreDirectory : IDisposable
     /// <summary>Lets a restore fill the data directory of a member. A directory that is not empty is refused before the restore reads anything.</summary>
     public static async Task<RestoreResult> FillAsync(NodeOptions node, Func<RestoreTarget, Task<RestoreResult>> restoreAsync)
     {
-        using var directory = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir);
+        using var directory = new RestoreDirectory(node.Storage.DataDir, node.Storage.WalDir, new PhysicalDisk());
         var storage = new Storage.StorageOptions { DataDirectory = directory.TemporaryPath, GuardsAgainstEtcd = true };
         RestoreResult result = await restoreAsync(new RestoreTarget(node, directory._disk, storage) { Begin = directory.Begin });
         string? remark = directory.HandOver();

@@ -1,8 +1,10 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.IO.Pipelines;
+using System.Reflection;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Restores;
+using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -92,9 +94,27 @@ public sealed class SnapshotCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_restore_is_complete_only_when_its_last_rename_is_durable()
+    {
+        IDisk disk = DispatchProxy.Create<IDisk, CallRecorder>();
+        var recorder = (CallRecorder)disk;
+        using var restore = new RestoreDirectory(Data, logDirectory: null, disk);
+        restore.Begin();
+        Write("data/restoring/member/META", [1]);
+        recorder.Calls.Clear();
+        recorder.FailingCall = nameof(IDisk.SyncDirectory);
+
+        Assert.Throws<IOException>(restore.Commit);
+
+        // The failed sync has ended the commit, so the rename came before it.
+        Assert.Equal([$"SyncDirectory {Data}"], recorder.Calls);
+        Assert.True(File.Exists(PathOf("data/member/META")));
+    }
+
+    [Fact]
     public async Task A_second_restore_does_not_disturb_a_running_one()
     {
-        using var running = new RestoreDirectory(Data, logDirectory: null);
+        using var running = new RestoreDirectory(Data, logDirectory: null, new PhysicalDisk());
         running.Begin();
         string written = Write("data/restoring/member/META", [1]);
         string errors = await FailAsync("restore", Write("a.db", await Backup.Value), "--data-dir", Data);

@@ -1,44 +1,41 @@
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Services;
-using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Services;
 
+/// <summary>A member that has not announced its name and client URLs is not healthy yet.</summary>
 public sealed class AnnouncementWaitTests
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(1);
-
-    private readonly SteppedTime _time = new();
-
-    [Fact]
-    public async Task The_time_without_a_quorum_does_not_count_and_the_announcement_ends_the_wait()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_health_check_waits_for_the_announcement_or_for_the_limit(bool isAnnounced)
     {
-        var wait = new AnnouncementWait(_time);
-        _time.Advance(AnnouncementWait.Limit * 10);
-        Task waiting = wait.WaitAsync(CancellationToken.None);
-        Assert.False(waiting.IsCompleted);
+        var time = new WatchedTime();
+        await using AuthNode node = await AuthNode.StartAsync(
+            Directory.CreateTempSubdirectory("webetcd-announce-").FullName, [], services => services.AddSingleton(new AnnouncementWait(time)));
 
-        wait.MarkAnnounced();
-        await waiting.WaitAsync(Deadline, TestContext.Current.CancellationToken);
-        Assert.True(wait.IsAnnounced);
+        Task check = node.Get<INodeHealth>().LinearizableReadAsync(CancellationToken.None).AsTask();
+        await Task.WhenAny(check, time.Started.Task).Soon();
+
+        Assert.False(check.IsCompleted);
+        (TimeSpan limit, Action reachLimit) = await time.Started.Task;
+        Assert.Equal(AnnouncementWait.Limit, limit);
+        (isAnnounced ? node.Get<AnnouncementWait>().MarkAnnounced : reachLimit)();
+        await check.Soon();
     }
 
-    [Fact]
-    public async Task An_announcement_that_hangs_delays_only_the_first_calls()
+    /// <summary>Hands its first timer to the test, and never fires it.</summary>
+    private sealed class WatchedTime : TimeProvider
     {
-        var wait = new AnnouncementWait(_time);
-        Task waiting = wait.WaitAsync(CancellationToken.None);
-        _time.Advance(AnnouncementWait.Limit);
+        public TaskCompletionSource<(TimeSpan, Action)> Started { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        await waiting.WaitAsync(Deadline, TestContext.Current.CancellationToken);
-        Assert.True(wait.WaitAsync(CancellationToken.None).IsCompletedSuccessfully);
-        Assert.False(wait.IsAnnounced);
-    }
-
-    [Fact]
-    public async Task A_cancelled_probe_does_not_end_the_wait_of_the_next()
-    {
-        var wait = new AnnouncementWait(_time);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => wait.WaitAsync(new CancellationToken(canceled: true)));
-        Assert.False(wait.WaitAsync(CancellationToken.None).IsCompleted);
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Started.TrySetResult((dueTime, () => callback(state)));
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
     }
 }

@@ -68,6 +68,27 @@ public sealed class QueueCleanupTests : IAsyncLifetime
         Assert.Equal(3, (await ReadAsync(Waiter))?.CreateRevision);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_late_cleanup_of_a_repeated_call_keeps_the_key_only_if_it_has_reached_the_head(bool isAtHead)
+    {
+        LockResponse held = await LockAsync(Holder, CancellationToken.None);
+        LeaseQueue queue = _node.Get<LeaseQueue>();
+        await queue.EnterAsync(LeaseQueue.PrefixOf(Name), Waiter, ByteString.Empty, CallContext.None);
+        Candidate repeated = await queue.EnterAsync(LeaseQueue.PrefixOf(Name), Waiter, ByteString.Empty, CallContext.None);
+        Assert.Equal((KeySource.Found, false), (repeated.Source, repeated.IsFirst));
+        if (isAtHead)
+        {
+            // The first call may now return the lock as held.
+            await _node.Get<ILockService>().UnlockAsync(new UnlockRequest { Key = held.Key }, CallContext.None);
+        }
+
+        await queue.LeaveAsync(repeated, CallContext.None);
+
+        Assert.Equal(isAtHead, await ReadAsync(Waiter) is not null);
+    }
+
     [Fact]
     public async Task A_waiting_campaign_that_has_changed_its_value_leaves()
     {
