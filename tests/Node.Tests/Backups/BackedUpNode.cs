@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Backups.Jobs;
@@ -69,18 +70,32 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
         await Jobs.Writer!.Cleanup;
     }
 
-    /// <summary>Takes steps until all changes can be restored.</summary>
+    /// <summary>Takes steps until all changes can be restored. Each stage, such as the full backup, has a deadline of its own.</summary>
     public async Task SettleAsync()
     {
-        using var deadline = new CancellationTokenSource(Patience.Long);
-        do
+        var inStage = Stopwatch.StartNew();
+        (bool AwaitsFullBackup, bool HasUnsaved, long UncheckedFiles) stage = default;
+        while (true)
         {
             await Patience.UntilAsync(() => !FullBackups.IsBusy);
             await StepAsync();
-            Assert.Null(Backup.State.Problem);
-            await Task.Delay(10, deadline.Token);
+            var state = Backup.State;
+            Assert.Null(state.Problem);
+            (bool, bool, long) reached = (state.AwaitsFullBackup, state.UnsavedTime != TimeSpan.Zero, state.UncheckedFiles);
+            if (reached == default)
+            {
+                return;
+            }
+
+            if (reached != stage)
+            {
+                stage = reached;
+                inStage.Restart();
+            }
+
+            Assert.True(inStage.Elapsed < Patience.Long, $"the backup stays at {Jobs.State}");
+            await Task.Delay(10, Cancellation);
         }
-        while (Backup.State is not { AwaitsFullBackup: false, UnsavedTime.Ticks: 0, UncheckedFiles: 0 });
     }
 
     public async Task TakeFullBackupAsync()

@@ -58,7 +58,7 @@ public sealed class CancelledStreamTests
         Assert.Equal(Streams, statistics.Handled(StatusCode.Canceled));
 
         // A cancellation that meets a flush or a read in progress still throws, which is rare. A missing shortcut throws in every stream.
-        Assert.True(_thrown.Count < Streams, $"{_thrown.Count} exceptions; the first: {_thrown.FirstOrDefault()}");
+        Assert.True(_thrown.Count < Streams / 2, $"{_thrown.Count} exceptions; the first: {_thrown.FirstOrDefault()}");
     }
 
     [Theory]

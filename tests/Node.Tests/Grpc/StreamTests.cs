@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Http2;
+using WebEtcd.Node.Tests.Http2;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -249,23 +250,22 @@ public sealed class StreamTests
     [Fact]
     public async Task Stopping_resets_a_stream_whose_client_does_not_read()
     {
+        const ushort InitialWindowSize = 4;
         await using ClientPortServer server = await ClientPortServer.StartAsync();
-        using var client = new GrpcTestClient(server.Address);
-        using GrpcTestStream stream = await client.OpenAsync(Watch);
-        await stream.SendAsync(Create(1));
-        FakeWatchSession session = await server.Watch.OpenedAsync();
-        Assert.True((await stream.ReceiveAsync(WatchResponse.Parser))!.Created);
-
-        // Together they exceed the client's window.
-        for (int i = 0; i < FakeWatchSession.Capacity; i++)
+        Task stop;
+        await using (FrameClient client = await FrameClient.ConnectAsync(server.Address, (InitialWindowSize, 1)))
         {
-            await session.Feed.WriteAsync(new WatchResponse { CancelReason = new string('x', 30_000) });
+            await client.CallAsync(1, Watch);
+            await client.SendAsync(Http2FrameType.Data, Http2Flags.None, 1, GrpcTestClient.Frame(Create(1)));
+
+            // This byte fills the window, so the rest of the first response waits.
+            Assert.Single((await client.ReceiveAsync(Http2FrameType.Data))!.Value.Payload);
+            stop = server.StopAsync();
+
+            Assert.Equal([0, 0, 0, (byte)Http2Error.RefusedStream], (await client.ReceiveAsync(Http2FrameType.ResetStream))?.Payload);
         }
 
-        await server.StopAsync().Soon();
-
-        HttpProtocolException reset = await Assert.ThrowsAsync<HttpProtocolException>(() => stream.ReceiveAsync(WatchResponse.Parser));
-        Assert.Equal((long)Http2Error.RefusedStream, reset.ErrorCode);
+        await stop.Soon();
     }
 
     [Fact]

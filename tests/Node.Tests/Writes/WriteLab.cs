@@ -11,6 +11,9 @@ namespace WebEtcd.Node.Tests.Writes;
 /// <summary>The members that all cells share. Each starts when a cell first needs it, and one write serves many cells.</summary>
 public sealed class WriteLab : IAsyncDisposable
 {
+    /// <summary>Each member's users sign in once. On a busy machine, their tokens can stay unused for longer than the default lifetime.</summary>
+    private const string LongLogins = "--auth-token-ttl=86400";
+
     private const long QuotaBytes = 7 << 20;
 
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-writes-");
@@ -19,11 +22,11 @@ public sealed class WriteLab : IAsyncDisposable
     private int _scenes;
 
     /// <summary>A member for refusals. Its users and limits change.</summary>
-    internal Task<WriteMember> Guarded => Once("guarded", async () => await ServeAsync(Keep(await AuthNode.StartAsync())));
+    internal Task<WriteMember> Guarded => Once("guarded", async () => await ServeAsync(Keep(await AuthNode.StartAsync(LongLogins))));
 
     /// <summary>A member with a small quota.</summary>
     internal Task<WriteMember> Tight =>
-        Once("tight", async () => await ServeAsync(Keep(await AuthNode.StartAsync($"--quota-backend-bytes={QuotaBytes}"))));
+        Once("tight", async () => await ServeAsync(Keep(await AuthNode.StartAsync(LongLogins, $"--quota-backend-bytes={QuotaBytes}"))));
 
     internal Task<AuthNode> OtherCluster => Once("other", async () => Keep(await AuthNode.StartAsync()));
 
@@ -84,8 +87,8 @@ public sealed class WriteLab : IAsyncDisposable
     {
         Backups.ShiftedTime time = new();
         time.Shift(TimeProvider.System.GetUtcNow() - time.GetUtcNow());
-        BackedUpNode backup = Keep(
-            await BackedUpNode.StartAsync(PathOf("data"), time, "--backup-dir", PathOf("backups"), "--audit-log", PathOf("audit.log")));
+        BackedUpNode backup = Keep(await BackedUpNode.StartAsync(
+            PathOf("data"), time, LongLogins, "--backup-dir", PathOf("backups"), "--audit-log", PathOf("audit.log")));
         WriteMember member = await ServeAsync(backup.Node);
 
         await File.WriteAllTextAsync(PathOf("password"), "rpw");

@@ -58,6 +58,10 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
     public void The_forced_member_gets_its_new_URL_by_a_printed_update(string episode, bool stopsMember, string update) =>
         Assert.Contains(update, RunWithoutJoin([1], episode, stopsMember).Keys);
 
+    [Fact]
+    public void A_plan_names_a_member_that_has_newer_data() => Assert.Contains(
+        "members named for their newer data", RunWithoutJoin([1], nameof(MovedDiskEpisodes.MountForeignDisk), stopsMember: null).Keys);
+
     [Theory]
     [InlineData(nameof(MovedDiskEpisodes.AdvertiseAliases))]
     [InlineData(nameof(MovedDiskEpisodes.KeepStaleFlags))]

@@ -137,11 +137,11 @@ internal class SimulatedWorld
     }
 
     /// <summary>
-    /// Call it when the clients have stopped. A member without a leader retries their last renewals for some seconds, and holds their slots meanwhile.
+    /// Call it when the clients have stopped. A member without a leader retries their last renewals for five seconds, and holds their slots meanwhile.
     /// </summary>
     public void AwaitFreeForwardingSlots()
     {
-        long end = Scheduler.NowUs + (60 * WorldSettings.Second);
+        long end = Scheduler.NowUs + (10 * WorldSettings.Second);
         while (_members.Values.Any(UsesForwardingSlots))
         {
             if (!Scheduler.RunNext(end))

@@ -7,8 +7,7 @@ namespace WebEtcd.SystemTests.Operations;
 /// <summary>A new member is listed as started once it serves. Slow syncs widen the gap between its first read and its announcement.</summary>
 public sealed class AnnouncementTests : ClusterTest
 {
-    /// <summary>The warning about a missing quorum has these words too. A member logs that one if the hanging leader falls silent first.</summary>
-    private const string Warning = "the client port opens without it";
+    private const string Warning = "is not committed after 5 s: the client port opens without it";
 
     [Fact]
     public async Task The_first_response_of_a_new_member_lists_its_name_and_client_URL()
@@ -43,20 +42,33 @@ public sealed class AnnouncementTests : ClusterTest
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd waits for its announcement without a limit");
         SkipWithoutSlowDisks();
         ServerCluster cluster = await StartAsync(new ClusterOptions { HasSlowDisks = true, Flags = ["--election-timeout=2000"] });
+
+        // A hanging leader that has a sync to do falls silent after five seconds. A member that starts later finds no quorum instead.
+        string newUrl = await Eventually.GetAsync("a start that finds the leader", () => RestartBesideHangingDisksAsync(cluster));
+
+        await Eventually.TrueAsync("the new client URL", async () => (await ListAsync(cluster.Members[0]))?.Members
+            .Any(row => row.ClientURLs.Contains(newUrl)) == true);
+    }
+
+    /// <summary>Returns the member's new URL if it has warned about its announcement, and null if it has warned about the quorum.</summary>
+    private static async Task<string?> RestartBesideHangingDisksAsync(ServerCluster cluster)
+    {
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember moved = cluster.Members.First(member => member != leader);
         await moved.TerminateAsync();
 
         List<ClusterMember> others = [.. cluster.Running];
         others.ForEach(member => member.Disk!.IsHanging = true);
-        string newUrl = $"http://localhost:{moved.Ports.Client}";
+        string newUrl = $"http://m{Guid.NewGuid():n}.localhost:{moved.Ports.Client}";
         moved.OwnFlags = [$"--advertise-client-urls={newUrl}"];
         cluster.Launch(moved);
-        Assert.Equal([moved.Ports.ClientUrl], (await FirstOwnRowAsync(moved)).ClientURLs);
-        await Eventually.TrueAsync("the warning", () => Task.FromResult(moved.Process.Output.Contains(Warning, StringComparison.Ordinal)));
+        Assert.DoesNotContain(newUrl, (await FirstOwnRowAsync(moved)).ClientURLs);
+        await Eventually.TrueAsync("a warning", () => Task.FromResult(HasLogged(Warning) || HasLogged("has no quorum yet")));
 
         others.ForEach(member => member.Disk!.IsHanging = false);
-        await Eventually.TrueAsync("the new client URL", async () => (await FirstOwnRowAsync(moved)).ClientURLs.Contains(newUrl));
+        return HasLogged(Warning) ? newUrl : null;
+
+        bool HasLogged(string text) => moved.Process.Output.Contains(text, StringComparison.Ordinal);
     }
 
     private ServerCluster PrepareSlowCluster(int size)
@@ -71,10 +83,14 @@ public sealed class AnnouncementTests : ClusterTest
         return cluster;
     }
 
-    private static Task<Member> FirstOwnRowAsync(ClusterMember member) => Eventually.GetAsync($"the member list of {member.Name}", async () =>
+    private static Task<Member> FirstOwnRowAsync(ClusterMember member) => Eventually.GetAsync(
+        $"the member list of {member.Name}",
+        async () => await ListAsync(member) is { } list ? list.Members.SingleOrDefault(row => row.ID == list.Header.MemberId) : null);
+
+    private static async Task<MemberListResponse?> ListAsync(ClusterMember member)
     {
         Answer<MemberListResponse> answer = await member.Client.CallAsync(
             "etcdserverpb.Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser, TimeSpan.FromSeconds(5));
-        return answer.IsOk ? answer.Value.Members.SingleOrDefault(row => row.ID == answer.Value.Header.MemberId) : null;
-    });
+        return answer.IsOk ? answer.Value : null;
+    }
 }
