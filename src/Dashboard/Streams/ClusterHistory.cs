@@ -18,11 +18,10 @@ internal sealed class ClusterHistory(IClusterObserver observer, TimeProvider tim
     private readonly Dictionary<ulong, Queue<MemberSample>> _samples = [];
     private readonly SampleMeter _meter = new();
     private ClusterTraffic? _traffic;
-    private volatile MonotonicMoment? _lastLed;
     private DateTimeOffset _sampledAt;
 
     /// <summary>When this node last saw a leader with a quorum; null when it has seen none since its start.</summary>
-    public DateTimeOffset? LastLedAt => _lastLed?.WallTime;
+    private volatile MonotonicMoment? _lastLed;
 
     /// <summary>The traffic of the whole cluster. All pages share one computation for each sample.</summary>
     public ClusterTraffic Traffic

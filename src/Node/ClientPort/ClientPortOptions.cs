@@ -63,12 +63,6 @@ public sealed class ClientPortOptions
     /// </summary>
     public int IoQueueCount { get; set; } = Math.Max(1, PoolThreads.Count / 2);
 
-    /// <summary>
-    /// Runs the protocol on the thread on which a socket operation completes. Default off: measured, each call then takes 1.4 to 1.7 times the processor time,
-    /// because packets are handled one by one and not in batches.
-    /// </summary>
-    public bool InlineScheduling { get; set; }
-
     /// <summary>Holds no receive buffer (4 KiB) for an idle connection, at the cost of one more system call for each packet.</summary>
     public bool WaitForDataBeforeAllocatingBuffer { get; set; }
 

@@ -5,6 +5,7 @@ using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 
@@ -69,14 +70,15 @@ public sealed class FrameTests
     public async Task Data_without_a_leader_has_its_age()
     {
         await using DashboardContext context = new(members: 3);
-        ClusterHistory history = context.Services.GetRequiredService<ClusterHistory>();
+        SetSeconds time = new();
+        using ClusterHistory history = new(context.Observer, time);
+        context.Services.AddSingleton(history);
         history.Sample();
-        DateTimeOffset led = history.LastLedAt!.Value;
+        time.Seconds = 180;
         context.Observer.Publish(context.Observer.Current.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false }));
         history.Sample();
-        Assert.Equal(led, history.LastLedAt);
         IRenderedComponent<SafetyNote> note = context.Render<SafetyNote>();
-        Assert.Contains("You see the data of this node, from ", note.Find(".safety").TextContent, StringComparison.Ordinal);
+        Assert.Contains("You see the data of this node, from 3 min ago", note.Find(".safety").TextContent, StringComparison.Ordinal);
         context.Observer.Publish(context.Observer.Current.With(2, member => member with { Reachable = true }));
         note.WaitForAssertion(() => Assert.Empty(note.FindAll(".safety")), DashboardContext.Patience);
     }

@@ -139,14 +139,4 @@ public sealed class FeedTests : IDisposable
         Assert.Empty(history.Of(3));
         Assert.Equal(42, history.Of(1)[^1].PutsPerSecond);
     }
-
-    /// <summary>Its timers run in real time.</summary>
-    private sealed class SetSeconds : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
-    }
 }
