@@ -27,9 +27,10 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>
 /// The server: reads the options, builds the web host, runs it until a signal stops it, and returns the exit code: 0 stopped, 1 failed, 2 bad options.
 /// <para>
-/// The order of a start: the data directory is opened while the host is built; <see cref="NodeServices"/> creates the node (<see cref="NodeRuntime"/>); the hosted
-/// services start, among them <see cref="HostedNode"/>, which starts the node's threads and waits until the log is applied and the member announced;
-/// then the client port opens. <see cref="StopOrder"/> has the order of a stop.
+/// The order of a start: the data directory is opened while the host is built from <see cref="ServerServices"/>;
+/// <see cref="NodeServices"/> creates the node (<see cref="NodeRuntime"/>); the hosted services start, among them <see cref="HostedNode"/>,
+/// which starts the node's threads and waits until the log is applied and the member announced; then the client port opens.
+/// <see cref="StopOrder"/> has the order of a stop.
 /// </para>
 /// </summary>
 internal static partial class ServerProgram
@@ -129,60 +130,10 @@ internal static partial class ServerProgram
         var playground = PlaygroundAccess.FromEnvironment();
         DataDirectoryOpening? directory = playground is null ? new DataDirectoryOpening(options, memory: memory) : null;
         builder.AddNodeLogging(options.Log);
-        ILookup<bool, Uri> clientUrls = options.Member.ListenClientUrls.ToLookup(UrlText.IsEncrypted);
-        var clientPort = new ClientPortOptions
-        {
-            MaxStreamsPerConnection = Math.Min(options.Limits.MaxConcurrentStreams, new ClientPortOptions().MaxStreamsPerConnection),
-            InitialStreamWindowBytes = RequestBuffers.WindowBytesOf(memory.Requests),
-            MaxUnsentBytesPerConnection = memory.Responses.LimitBytes / 4,
-            HasSmallSendBuffers = memory.LimitBytes > 0,
-            KeepAlivePingDelay = options.Limits.KeepAliveInterval,
-            KeepAlivePingTimeout = options.Limits.KeepAliveTimeout,
-        };
-        if (options.Member.HealthOnlyUrls.Count > 0)
-        {
-            builder.Services.AddSingleton<HealthOnlyConnections>();
-            clientPort.ConfigurePlainAddress = (address, listen) => HealthOnlyPort.ConfigureEndpoint(options.Member, address, listen);
-        }
-
-        builder.ListenOnClientPort(ListenAddresses.Of(clientUrls[false]), clientPort);
-        builder.ListenOnTlsPort(ListenAddresses.Of(clientUrls[true]), clientPort);
-        builder.ListenOnMetricsPort(options.Metrics.ListenUrls);
-        StopOrder.AddTo(builder.Services);
-
-        // Before the node, whose start lasts until it has caught up: the pool must follow the growing store meanwhile.
-        builder.Services.AddHostedService<ConnectionGuardLoop>();
-        builder.Services.AddNode(options, directory, memory).AddSupervision(process, guard, fatalExit).AddSingleton<IHeap>(heap);
-        builder.Services.AddSingleton(p => new ConnectionGuard(memory, p.GetRequiredService<ILogger<ConnectionGuard>>())
-        {
-            AsksForCertificates = options.ClientTls.RequiresCertificate || options.ClientTls.SecretFile is not null,
-        });
+        builder.AddServer(options, new ServerProcess(memory, heap, process, guard, fatalExit), directory, playground);
         if (playground is not null)
         {
-            options.Storage.WalSegmentBytes = PlaygroundEndpoints.WalSegmentBytes;
-            builder.Services.AddPlayground(playground);
             ParentProcess.OnEnd(signals.RequestStop);
-        }
-
-        builder.Services.AddApis(options);
-        if (options.Dashboard.Enabled)
-        {
-            var restrictions = new DashboardRestrictions
-            {
-                IsReadOnly = options.Dashboard.IsReadOnly,
-                MaskedPrefixes = [.. options.Dashboard.MaskedPrefixes.Select(Encoding.UTF8.GetBytes)],
-            };
-            builder.Services.AddDashboard(restrictions, options.Cluster.Label);
-            builder.Services.AddSingleton(new ClientPortTls(
-                IsFromSecret: options.ClientTls is { SecretFile: not null, CertFile: null },
-                IsSelfSigned: options.ClientTls is { Auto: true, SecretFile: null, CertFile: null },
-                options.ClientTls.RequiresCertificate));
-        }
-
-        builder.Services.AddClusterHub();
-        if (options.Join.IsOn)
-        {
-            builder.Services.AddHostedService(p => p.GetRequiredService<StartPorts>());
         }
 
         try
