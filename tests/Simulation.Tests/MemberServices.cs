@@ -28,7 +28,7 @@ internal sealed class MemberServices
         Checkpointer = new LeaseCheckpointer(stateMachine, Proposer, runtime.Consensus.State, runtime.Clock, NullLogger<LeaseCheckpointer>.Instance);
         Learners = new LearnerProgress(runtime.Consensus.Inbox);
 
-        var reader = new StateReader(stateMachine, runtime.FailStop) { HashesInline = true };
+        var reader = new StateReader(stateMachine, runtime.FailStop, memory: null, runtime.Clock.Time) { HashesInline = true };
         Hashes = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
         Comparison = DivergenceServices.MonitorOf(runtime, Hashes, Proposer, NullLogger<DivergenceMonitor>.Instance);
         Reports = DivergenceServices.ReportsOf(runtime, Proposer, NodeSizes.DataDirectory);

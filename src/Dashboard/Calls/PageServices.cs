@@ -43,7 +43,7 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
     public EtcdError ReadOnlyError => restrictions.ReadOnlyReason is { } reason ? new EtcdError(StatusCode.PermissionDenied, reason) : ReadOnly;
 
     /// <summary>Whether the user signed in without a quorum, and the cluster still has no quorum.</summary>
-    public bool MayOnlyRead => services.GetService<PageUser>()?.Token is { } token && services.GetService<ICallerService>()?.MayOnlyRead(token) == true;
+    public bool MayOnlyRead => services.GetService<PageUser>()?.Token is { } token && services.GetRequiredService<ICallerService>().MayOnlyRead(token);
 
     public T Get<T>()
         where T : notnull => Guard(services.GetRequiredService<T>());

@@ -36,7 +36,7 @@ internal static class BackupEndpoint
             PageServices services = http.RequestServices.GetRequiredService<PageServices>();
             IMaintenanceService maintenance = services.IsReadOnly ? throw new EtcdException(PageServices.ReadOnly) : services.Get<IMaintenanceService>();
             CallContext call = user.Call(aborted);
-            if (!await http.RequestServices.GetService<ICallerService>().MayActAsRootAsync(call))
+            if (!await http.RequestServices.GetRequiredService<ICallerService>().MayActAsRootAsync(call))
             {
                 throw new EtcdException(StatusCode.PermissionDenied, PageServices.BackupIsForRoot);
             }

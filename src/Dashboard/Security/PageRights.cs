@@ -34,7 +34,7 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
     /// <exception cref="EtcdException">The session is invalid, or the cluster does not answer.</exception>
     public static async Task<PageRights> OfAsync(IServiceProvider services, IAccessService access, CallContext call)
     {
-        if (await services.GetService<ICallerService>().MayActAsRootAsync(call))
+        if (await services.GetRequiredService<ICallerService>().MayActAsRootAsync(call))
         {
             return All;
         }

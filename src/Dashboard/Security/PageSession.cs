@@ -31,7 +31,7 @@ internal static class PageSession
     public static async ValueTask<bool> AuthenticateAsync(HttpContext http)
     {
         Claim[] browser = [new Claim(AddressClaim, AddressOf(http)), new Claim(ZoneClaim, http.Request.Cookies[LocalTime.Cookie] ?? "")];
-        if (http.RequestServices.GetService<ICallerService>() is not { IsAuthenticationEnabled: true })
+        if (!http.RequestServices.GetRequiredService<ICallerService>().IsAuthenticationEnabled)
         {
             http.User = new ClaimsPrincipal(new ClaimsIdentity(browser));
             return true;
@@ -56,14 +56,14 @@ internal static class PageSession
     /// <summary>Returns the user of a session token, or the reason for its refusal. Both are null without a token.</summary>
     public static async ValueTask<(string? User, EtcdError? Refusal)> CheckAsync(HttpContext http, string? token)
     {
-        if (http.RequestServices.GetService<ICallerService>() is not { } callerService || token is null)
+        if (token is null)
         {
             return default;
         }
 
         try
         {
-            return (await callerService.NameAsync(CallOf(http, token)), null);
+            return (await http.RequestServices.GetRequiredService<ICallerService>().NameAsync(CallOf(http, token)), null);
         }
         catch (EtcdException refusal)
         {

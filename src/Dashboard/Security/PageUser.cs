@@ -84,10 +84,10 @@ internal sealed class PageUser(IServiceProvider services)
 internal static class CallerRights
 {
     /// <exception cref="Shared.Errors.EtcdException">The session is invalid.</exception>
-    public static async ValueTask<bool> MayActAsRootAsync(this ICallerService? callers, CallContext call) =>
-        callers is not { IsAuthenticationEnabled: true } || await callers.IsRootAsync(call);
+    public static async ValueTask<bool> MayActAsRootAsync(this ICallerService callers, CallContext call) =>
+        !callers.IsAuthenticationEnabled || await callers.IsRootAsync(call);
 
     /// <exception cref="Shared.Errors.EtcdException">The session is invalid.</exception>
-    public static async ValueTask<bool> MayWriteAsync(this ICallerService? callers, IAccessService access, ReadOnlyMemory<byte> key, CallContext call) =>
-        callers is not { IsAuthenticationEnabled: true } || (await access.ExplainAsync(new AccessQuery(await callers.NameAsync(call), key, default), call)).MayWrite;
+    public static async ValueTask<bool> MayWriteAsync(this ICallerService callers, IAccessService access, ReadOnlyMemory<byte> key, CallContext call) =>
+        !callers.IsAuthenticationEnabled || (await access.ExplainAsync(new AccessQuery(await callers.NameAsync(call), key, default), call)).MayWrite;
 }

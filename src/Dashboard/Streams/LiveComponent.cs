@@ -100,7 +100,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     {
         try
         {
-            return await Services.GetService<ICallerService>().MayActAsRootAsync(Call);
+            return await Services.GetRequiredService<ICallerService>().MayActAsRootAsync(Call);
         }
         catch (Exception e) when (e is EtcdException || (e is OperationCanceledException && PageClosed.IsCancellationRequested))
         {
@@ -114,7 +114,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     {
         try
         {
-            return await Services.GetService<ICallerService>().MayWriteAsync(Get<IAccessService>(), key, Call);
+            return await Services.GetRequiredService<ICallerService>().MayWriteAsync(Get<IAccessService>(), key, Call);
         }
         catch (Exception e) when (e is EtcdException || (e is OperationCanceledException && PageClosed.IsCancellationRequested))
         {

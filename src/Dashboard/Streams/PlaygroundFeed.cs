@@ -7,7 +7,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>State and experiments of the playground for one circuit, shared by the bar and the page Cluster.</summary>
-internal sealed class PlaygroundFeed(PageServices services, ICallerService? callers = null)
+internal sealed class PlaygroundFeed(PageServices services, ICallerService callers)
 {
     private readonly IPlaygroundService? _service = services.Find<IPlaygroundService>();
 

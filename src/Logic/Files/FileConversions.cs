@@ -6,13 +6,12 @@ namespace WebEtcd.Logic.Files;
 /// Limits the imports and exports of all pages and of the REST API. Converting a file takes about eight times its size in memory, so only
 /// one is converted at a time. Thread-safe.
 /// </summary>
-/// <param name="budget">Null outside a node.</param>
-public sealed class FileConversions(MemoryBudget? budget = null) : IDisposable
+public sealed class FileConversions(MemoryBudget budget) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>The largest file at the moment.</summary>
-    public int MostBytes => (int)(budget?.Largest(Ceilings.File) ?? KeyFile.LargestBytes);
+    public int MostBytes => (int)budget.Largest(Ceilings.File);
 
     /// <summary>Runs a conversion when the earlier ones have ended.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> convert, CancellationToken cancellation)

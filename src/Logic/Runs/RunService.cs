@@ -12,7 +12,6 @@ namespace WebEtcd.Logic.Runs;
 /// <summary>
 /// The runs of this node, for pages and for the REST API. A run goes on when its page is closed or its client has left. Thread-safe.
 /// </summary>
-/// <param name="budget">Null outside a node.</param>
 internal sealed class RunService(
     IKeyValueService keys,
     ILeaseService leases,
@@ -20,7 +19,7 @@ internal sealed class RunService(
     IRunLog log,
     IChangeLogService history,
     TimeProvider time,
-    MemoryBudget? budget = null)
+    MemoryBudget budget)
 {
     // While it is planned, a key takes up to this much.
     private const int BytesPerKey = 1536;
@@ -40,7 +39,7 @@ internal sealed class RunService(
     private readonly RunTable _unmarked = new();
 
     /// <summary>The most keys of one plan.</summary>
-    public int MostKeys => (int)Math.Clamp((budget?.Largest(Ceilings.Plans) ?? 0) / BytesPerKey, KeyRules.LeastMostKeys, 100_000);
+    public int MostKeys => (int)Math.Clamp(budget.Largest(Ceilings.Plans) / BytesPerKey, KeyRules.LeastMostKeys, 100_000);
 
     /// <summary>Says in how many steps the plan would be written now, and why.</summary>
     public StepForecast Forecast(BulkPlan plan) => RunSteps.Forecast(plan, log.Limits);
@@ -117,7 +116,7 @@ internal sealed class RunService(
                 throw new EtcdException(StillRunning);
             }
 
-            if (_runners.Count > 0 && _runners.Sum(static other => other.Bytes) + runner.Bytes > budget?.Largest(Ceilings.Plans))
+            if (_runners.Count > 0 && _runners.Sum(static other => other.Bytes) + runner.Bytes > budget.Largest(Ceilings.Plans))
             {
                 throw new EtcdException(StatusCode.ResourceExhausted,
                     "Other bulk operations are using the memory that this one needs. Try again when they have finished.");

@@ -40,10 +40,10 @@ internal sealed class CopyCluster(
     public int CatchUpPartRevisions { get; init; } = 5_000;
 
     /// <summary>Whether a voter lacks the memory for further keys. Copied entries are applied despite a NOSPACE alarm.</summary>
-    public Func<bool> IsMemoryFull { get; init; } = static () => false;
+    public required Func<bool> IsMemoryFull { get; init; }
 
     /// <summary>Whether all voters have the memory for a key and value of this size.</summary>
-    public Func<long, bool> CanWrite { get; init; } = static _ => true;
+    public required Func<long, bool> CanWrite { get; init; }
 
     public EtcdStateMachine Machine => machine;
 

@@ -39,7 +39,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
     public string Name => connection.Name;
 
     /// <summary>The memory that the events of one revision may take in a watch.</summary>
-    public Func<long> MaxRevisionBytes { get; init; } = static () => long.MaxValue;
+    public required Func<long> MaxRevisionBytes { get; init; }
 
     public Task<SourceState> ReadStateAsync(CancellationToken cancellation) => connection.RunAsync(
         static async (calls, options) =>

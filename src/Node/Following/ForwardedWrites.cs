@@ -25,7 +25,7 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
     public bool IsOn => isCopy();
 
     /// <summary>Throws <see cref="FollowSourceException"/> if the source has another history, which must not get the writes of this cluster's clients.</summary>
-    public Action RequireSameSource { get; init; } = static () => { };
+    public required Action RequireSameSource { get; init; }
 
     /// <param name="runHere">Executes the request in this cluster, if it accepts writes when it is this request's turn.</param>
     /// <param name="headerOf">Returns the header of the source's response.</param>

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
@@ -51,7 +52,7 @@ internal sealed class CoreServices : IDisposable
             node.Tokens,
             new LocalSessions(reads, time, TimeSpan.FromSeconds(security.AuthTokenTtlSeconds)),
             new NamedTokens(machine, reads, time, security),
-            new Logins(machine.Auth, reads, _passwords, new FailedLogins(time)),
+            new Logins(machine.Auth, reads, _passwords, new FailedLogins(time, NullLogger<FailedLogins>.Instance)),
             new SignOutList(time),
             reads);
         var standby = StandbyGuard.WithoutSource(machine);
@@ -61,7 +62,7 @@ internal sealed class CoreServices : IDisposable
         Quota = new QuotaCheck(machine, node.State.Storage, Proposer, parts.Headers, limits: null, memory: null);
         LearnerGuard = new LearnerGuard(machine, parts.Headers.MemberId, standby);
         Keys = new KeyValueService(
-            new StateReader(machine, parts.FailStop),
+            new StateReader(machine, parts.FailStop, memory: null, time),
             Proposer,
             new KeyReadBarrier(reads, standby),
             parts.Headers,
@@ -71,7 +72,9 @@ internal sealed class CoreServices : IDisposable
             LearnerGuard,
             Authorizer,
             new LargeReadLimiter(parts.State.Pressure, ClientMemory.CreateDefault().Responses),
-            limits);
+            limits,
+            slowRequests: null,
+            gate: null);
 
         var identity = new Storage.NodeIdentity(parts.Headers.ClusterId, parts.Headers.MemberId);
         var leaderCalls = new LeaderCalls(node.Peers.Transport, parts.State, parts.Clock, identity);

@@ -13,7 +13,7 @@ namespace WebEtcd.Node.Security;
 /// that neither many user names nor forged headers allow more guesses. The oldest of too many counts are dropped.
 /// A repeated wrong password is no new guess, so it does not count for the connection again.
 /// </summary>
-internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogins>? logger = null)
+internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogins> logger)
 {
     public const int MaxFailuresOfUser = 10;
     public const int MaxFailuresOfAddress = 100;
@@ -104,8 +104,7 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
         }
 
         // Each limit has its own interval, so that one throttled program does not hide the lockout of a whole proxy.
-        bool isWarningDue = !_warnedAt.TryGetValue(refusal, out long warnedAt) || time.GetElapsedTime(warnedAt) >= WarningInterval;
-        if (logger is not null && isWarningDue)
+        if (!_warnedAt.TryGetValue(refusal, out long warnedAt) || time.GetElapsedTime(warnedAt) >= WarningInterval)
         {
             // Without the user's name, which may be a mistyped password.
             _warnedAt[refusal] = time.GetTimestamp();

@@ -27,8 +27,8 @@ internal sealed class KeyValueService(
     Authorizer authorizer,
     LargeReadLimiter largeReads,
     LimitOptions limits,
-    SlowRequestRecorder? slowRequests = null,
-    MemoryGate? gate = null) : IKeyValueService, IRangeSource
+    SlowRequestRecorder? slowRequests,
+    MemoryGate? gate) : IKeyValueService, IRangeSource
 {
     private const int MaxSortedStreamBytes = 1024 * 1024;
 

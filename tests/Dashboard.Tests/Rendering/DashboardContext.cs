@@ -46,6 +46,8 @@ internal sealed class DashboardContext : BunitContext
         Services.AddSingleton<IClientInspector>(Clients);
         Services.AddSingleton<IAuthService>(Auth);
         Services.AddSingleton<IAccessService>(Access);
+        Services.AddSingleton<ICallerService, OpenCallers>();
+        Services.AddSingleton(PageMemory.CreateSmall());
         Services.AddSingleton<ICredentialService>(Credentials);
         Services.AddSingleton<INodeLogService>(Logs);
         Services.AddSingleton<IClusterLogService>(Logs);

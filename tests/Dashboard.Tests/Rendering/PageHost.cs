@@ -37,6 +37,7 @@ internal sealed class PageHost : IAsyncDisposable
         builder.Services.AddSingleton<IAccessService>(Access);
         builder.Services.AddSingleton<IChangeLogService>(new FakeChangeLogService(Store));
         builder.Services.AddSingleton<IRunLog>(new FakeRunLog(Store));
+        builder.Services.AddSingleton(PageMemory.CreateSmall());
         builder.Services.AddSingleton(time ?? TimeProvider.System);
         builder.Services.AddDashboard(switches, label);
         _app = builder.Build();

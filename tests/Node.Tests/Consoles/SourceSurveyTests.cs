@@ -95,7 +95,7 @@ public sealed class SourceSurveyTests
             ForwardsWrites = allowsWrites,
             ConnectTimeout = TimeSpan.FromMinutes(1),
         });
-        await using var source = new EtcdSource(connection);
+        await using EtcdSource source = connection.OpenSource();
 
         await Assert.ThrowsAnyAsync<FollowSourceException>(() => source.FenceAsync(cancellation));
         await Assert.ThrowsAnyAsync<FollowSourceException>(() => source.HashAsync(0, cancellation));

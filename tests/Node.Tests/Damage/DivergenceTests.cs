@@ -26,7 +26,8 @@ public sealed class DivergenceTests : IAsyncDisposable
         _machine.Restore(tables.ToByteArray(), 1, 1);
         _links.Add(2, isConnected: true, DateTimeOffset.UnixEpoch);
         _links.Add(3, isConnected: true, DateTimeOffset.UnixEpoch);
-        _check = new DivergenceCheck(new StateReader(_machine, failStop: null!), _machine, _links, TimeProvider.System);
+        var reader = new StateReader(_machine, failStop: null!, memory: null, TimeProvider.System);
+        _check = new DivergenceCheck(reader, _machine, _links, TimeProvider.System);
     }
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();

@@ -28,7 +28,11 @@ public sealed class CopyStatesTests
     {
         _machine.Restore(default, 0, 0);
         ConsensusState state = TestParts.State();
-        _cluster = new CopyCluster(_machine, proposer: null!, reads: null!, state, new ResponseHeaders(5, 1, state), hash: null!, _time);
+        _cluster = new CopyCluster(_machine, proposer: null!, reads: null!, state, new ResponseHeaders(5, 1, state), hash: null!, _time)
+        {
+            IsMemoryFull = static () => false,
+            CanWrite = static _ => true,
+        };
         Apply(new InternalRaftRequest { LeaseGrant = new LeaseGrantRequest { ID = Lease, TTL = 10 } });
         Apply(new InternalRaftRequest { Put = new PutRequest { Key = ByteString.CopyFromUtf8("lock"), Lease = Lease } });
         var takenOver = new FollowTables { Phase = FollowTables.Types.Phase.Independent };
@@ -85,7 +89,7 @@ public sealed class CopyStatesTests
         _machine.ApplyMembership(++_index, 1, new MembershipChange(MembershipChangeKind.Add, other));
         var links = new FakeLinks { Answer = (_, _, _) => throw new EtcdException(answer, "no") };
         await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => throw new EtcdException(EtcdErrors.PermissionDenied));
-        await using var source = new EtcdSource(PatientOptions.For(member.Address));
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
         var readiness = new TakeOverReadiness(source, _cluster, links, static () => new MemberCapacity());
 
         IReadOnlyList<string> problems = await readiness.FindProblemsAsync(TestContext.Current.CancellationToken);
@@ -101,7 +105,7 @@ public sealed class CopyStatesTests
         _machine.ApplyMembership(++_index, 1, new MembershipChange(MembershipChangeKind.Add, other));
         var links = new FakeLinks { Answer = (_, _, _) => new byte[] { 0xFF } };
         await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => throw new EtcdException(EtcdErrors.PermissionDenied));
-        await using var source = new EtcdSource(PatientOptions.For(member.Address));
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
         var readiness = new TakeOverReadiness(source, _cluster, links, static () => new MemberCapacity());
 
         string problem = Assert.Single(await readiness.FindProblemsAsync(TestContext.Current.CancellationToken));
@@ -114,7 +118,7 @@ public sealed class CopyStatesTests
     {
         await using ScriptedMember member = await ScriptedMember.StartAsync(
             (method, _) => method == "Range" ? new RangeResponse { Header = new ResponseHeader { Revision = 1000 } } : new StatusResponse());
-        await using var source = new EtcdSource(PatientOptions.For(member.Address));
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
         var guard = new HistoryGuard(source, _cluster, new HistoryCheck(source, _cluster), NullLogger.Instance);
         using var backup = new SourceBackup(new StateTables(), [], Stream.Null) { FindRaisedRevision = static () => 1000 };
 

@@ -39,7 +39,7 @@ public sealed class EtcdCopyTests : IAsyncDisposable
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         _connection = new SourceConnection(PatientOptions.For(new Uri($"http://{etcd.Address}")));
-        _source = new EtcdSource(_connection);
+        _source = _connection.OpenSource();
         _copy.Restore(default, 0, 0);
         Apply(new FollowRequest { Phase = new PhaseChange { New = new FollowTables { Source = "etcd" } } });
 

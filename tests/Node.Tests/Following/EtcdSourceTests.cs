@@ -22,7 +22,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync("--max-request-bytes", "8000000");
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         SourceState before = await source.ReadStateAsync(None).Soon();
 
         // Together larger than one response may be, so etcd splits them.
@@ -59,7 +59,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         long revision = await PutAsync(connection, "a");
         revision = await PutAsync(connection, "a");
         await connection.CallAsync(SourceMethods.Compact, new CompactionRequest { Revision = revision }, None).Soon();
@@ -78,7 +78,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         await PutAsync(connection, "a");
 
         await source.FenceAsync(None).Soon();
@@ -96,7 +96,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         long revision = await PutAsync(connection, "a");
         string path = Path.GetTempFileName();
         ShareRecorder progress = new();
@@ -126,7 +126,7 @@ public sealed class EtcdSourceTests
             FollowOptions options = OptionsFor(etcd);
             (options.User, options.PasswordFile) = ("root", password);
             using SourceConnection connection = new(options);
-            await using EtcdSource source = new(connection);
+            await using EtcdSource source = connection.OpenSource();
             SourceUsers initial = await source.ReadUsersAsync(None).Soon();
             await EtcdctlAsync(etcd, "user", "add", "root:secret");
             await EtcdctlAsync(etcd, "user", "grant-role", "root", "root");
@@ -153,7 +153,7 @@ public sealed class EtcdSourceTests
         IPEndPoint silent = new(IPAddress.Loopback, LoopbackPorts.Free());
         options.Endpoints = [new Uri($"http://{silent}"), .. options.Endpoints];
         using SourceConnection connection = new(options);
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
 
         Assert.NotEqual(0UL, (await source.ReadStateAsync(None).Soon()).ClusterId);
 
@@ -169,7 +169,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         await connection.CallAsync(SourceMethods.LeaseGrant, new LeaseGrantRequest { ID = 77, TTL = 3600 }, None).Soon();
 
         Assert.Equal([77L], await source.ListLeasesAsync(None).Soon());
@@ -182,7 +182,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         long granted;
         do
         {
@@ -207,7 +207,7 @@ public sealed class EtcdSourceTests
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync("--max-request-bytes", "2000000", "--max-txn-ops", "200");
         using SourceConnection connection = new(OptionsFor(etcd));
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         Assert.Equal(-1, await source.FindCompactedRevisionAsync(-1, None).Soon());
         while (await PutAsync(connection, "a") < 12)
         {

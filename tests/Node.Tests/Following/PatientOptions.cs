@@ -1,3 +1,4 @@
+using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
 using WebEtcd.Testing;
 
@@ -7,4 +8,10 @@ namespace WebEtcd.Node.Tests.Following;
 internal static class PatientOptions
 {
     public static FollowOptions For(params Uri[] endpoints) => new() { Endpoints = endpoints, ConnectTimeout = Patience.Long };
+
+    /// <summary>A source for a copy whose memory takes revisions of any size.</summary>
+    public static EtcdSource OpenSource(this FollowOptions options) => new(options) { MaxRevisionBytes = static () => long.MaxValue };
+
+    /// <inheritdoc cref="OpenSource(FollowOptions)"/>
+    public static EtcdSource OpenSource(this SourceConnection connection) => new(connection) { MaxRevisionBytes = static () => long.MaxValue };
 }

@@ -45,7 +45,7 @@ public sealed class SourceStatesTests
             applied.Leases.Add(new LeaseStatus { ID = 9 });
             return new RangeResponse();
         });
-        await using var source = new EtcdSource(PatientOptions.For(member.Address));
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
 
         Assert.Equal(9, Assert.Single(await source.ListLeasesAsync(Cancellation)));
     }
@@ -57,7 +57,7 @@ public sealed class SourceStatesTests
     public async Task A_lease_that_the_source_does_not_count_down_has_its_full_time(long reported, long remaining)
     {
         await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => new LeaseTimeToLiveResponse { GrantedTTL = 10, TTL = reported });
-        await using var source = new EtcdSource(PatientOptions.For(member.Address));
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
 
         Assert.Equal(remaining, (await source.FindLeaseAsync(9, Cancellation))?.RemainingSeconds);
     }
@@ -75,7 +75,7 @@ public sealed class SourceStatesTests
 
     private static async Task<bool> IsRefusedAsync(params Uri[] endpoints)
     {
-        await using var source = new EtcdSource(PatientOptions.For(endpoints));
+        await using EtcdSource source = PatientOptions.For(endpoints).OpenSource();
         return (await Assert.ThrowsAsync<FollowSourceException>(() => source.FindLeaseAsync(9, Cancellation))).IsConnectionRefused;
     }
 }

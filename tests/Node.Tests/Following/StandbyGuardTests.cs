@@ -46,6 +46,23 @@ public sealed class StandbyGuardTests
         await reads.WaitAsync(new CallContext { AcceptsLocalState = true });
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("its revision has fallen", true)]
+    public async Task It_forwards_no_write_to_a_source_with_another_history(string evidence, bool isRefused)
+    {
+        await using AuthNode node = await AuthNode.StartAsync(_follow, "--follow-forward-writes");
+        var tables = new FollowTables { Phase = FollowTables.Types.Phase.Following, OtherHistory = evidence };
+        var change = new InternalRaftRequest { Follow = new FollowRequest { Phase = new PhaseChange { New = tables } } };
+        await node.Get<Proposer>().ProposeAsNodeAsync<FollowResponse>(change, CancellationToken.None);
+
+        // A write that is forwarded fails too, because nothing listens at the source's address.
+        EtcdError? error = await node.PutAsync("k", CallContext.None);
+
+        Assert.NotNull(error);
+        Assert.Equal(isRefused, error.Message.Contains("has a different history", StringComparison.Ordinal));
+    }
+
     private static Task<RangeResponse> ReadAsync(AuthNode node) =>
         node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("k") }, CallContext.None).AsTask();
 }

@@ -24,7 +24,7 @@ public sealed class WriteForwarderTests
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(PatientOptions.For(new Uri($"http://{etcd.Address}")));
         WriteForwarder forwarder = Create(connection);
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         long before = (await source.ReadStateAsync(CancellationToken.None).Soon()).Revision;
 
         Task<PutResponse> response = SendAsync(forwarder);
@@ -45,7 +45,7 @@ public sealed class WriteForwarderTests
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
         using SourceConnection connection = new(PatientOptions.For(new Uri($"http://{etcd.Address}")));
         WriteForwarder forwarder = Create(connection);
-        await using EtcdSource source = new(connection);
+        await using EtcdSource source = connection.OpenSource();
         await source.FenceAsync(CancellationToken.None).Soon();
 
         Task<PutResponse> written = SendAsync(forwarder);
@@ -77,5 +77,8 @@ public sealed class WriteForwarderTests
         () => Volatile.Read(ref _isCopy),
         () => Volatile.Read(ref _ownRevision),
         new ResponseHeaders(OwnClusterId, 6, TestParts.State()),
-        TimeProvider.System);
+        TimeProvider.System)
+    {
+        RequireSameSource = static () => { },
+    };
 }

@@ -14,6 +14,7 @@ using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Fakes;
 
 namespace WebEtcd.Node.Tests.Hosting;
 
@@ -63,6 +64,7 @@ public sealed class LoggingSetupTests
         builder.AddNodeLogging(new LogOptions { Outputs = ["default"] });
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services.AddClusterHub()
+            .AddSingleton<ICallerService, OpenCallers>()
             .AddSingleton(TimeProvider.System)
             .AddSingleton(UnusedService.Of<IClusterObserver>())
             .AddSingleton(UnusedService.Of<IWatchService>());

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Api.Rest.Keys;
+using WebEtcd.Node.Tests.Rest;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -28,14 +29,7 @@ public sealed class LargeJsonTests
         await using AuthNode node = await SmallNode.StartAsync();
         await SmallNode.FillAsync(node, Keys);
         WebApplicationBuilder builder = CreateBuilder();
-        builder.Services
-            .AddSingleton(TimeProvider.System)
-            .AddSingleton(node.Keys)
-            .AddSingleton(node.Leases)
-            .AddSingleton(node.Get<IKeyBrowserService>())
-            .AddSingleton(node.Get<IChangeLogService>())
-            .AddSingleton(node.Get<IWatchService>())
-            .AddRestApi();
+        builder.Services.AddRestApiOf(node);
         await using WebApplication app = builder.Build();
         List<int> largestWrites = [];
         app.Use(async (http, next) =>

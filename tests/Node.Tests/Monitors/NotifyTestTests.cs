@@ -56,19 +56,7 @@ public sealed class NotifyTestTests
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.Services
-            .AddSingleton(time)
-            .AddSingleton(notifier)
-            .AddSingleton(node.Keys)
-            .AddSingleton(node.Leases)
-            .AddSingleton(node.Get<Authorizer>())
-            .AddSingleton(node.Get<ICallerService>())
-            .AddSingleton(node.Get<IAccessService>())
-            .AddSingleton(node.Get<KeyValueService>())
-            .AddSingleton(node.Get<IKeyBrowserService>())
-            .AddSingleton(node.Get<IChangeLogService>())
-            .AddSingleton(node.Get<IWatchService>())
-            .AddRestApi();
+        builder.Services.AddRestApiOf(node).AddSingleton(time).AddSingleton(notifier);
         WebApplication api = builder.Build();
         api.Urls.Add("http://127.0.0.1:0");
         api.UseUndecodedPaths();

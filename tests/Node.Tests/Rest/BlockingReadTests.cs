@@ -21,12 +21,6 @@ namespace WebEtcd.Node.Tests.Rest;
 /// </summary>
 public sealed class BlockingReadTests : IAsyncDisposable
 {
-    private static readonly Type[] s_services =
-    [
-        typeof(IKeyValueService), typeof(ILeaseService), typeof(IWatchService), typeof(ICallerService), typeof(IKeyBrowserService),
-        typeof(IChangeLogService), typeof(IClientInspector), typeof(TimeProvider),
-    ];
-
     private readonly HttpClient _client = new() { Timeout = Patience.Long };
     private AuthNode _node = null!;
     private WebApplication _app = null!;
@@ -269,13 +263,8 @@ public sealed class BlockingReadTests : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        foreach (Type service in s_services)
-        {
-            builder.Services.AddSingleton(service, _node.Get<IServiceProvider>().GetRequiredService(service));
-        }
-
+        builder.Services.AddRestApiOf(_node);
         replace?.Invoke(builder.Services);
-        builder.Services.AddRestApi();
         _app = builder.Build();
         _app.UseUndecodedPaths();
         _app.RequireDeclaredStatuses();

@@ -32,18 +32,8 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services
-            .AddSingleton(TimeProvider.System)
-            .AddSingleton(_node.Keys)
-            .AddSingleton(_node.Leases)
-            .AddSingleton(_node.Credentials())
-            .AddSingleton(_node.Get<IKeyBrowserService>())
-            .AddSingleton(_node.Get<IChangeLogService>())
-            .AddSingleton(_node.Get<IWatchService>())
-            .AddSingleton(_node.Get<ICallerService>())
-            .AddSingleton(new RouteMapper(
-                static api => api.MapGet("/unchecked", static () => "open").WithResponse("A new route.", []), RestGroup.Keys))
-            .AddRestApi();
+        builder.Services.AddRestApiOf(_node).AddSingleton(new RouteMapper(
+            static api => api.MapGet("/unchecked", static () => "open").WithResponse("A new route.", []), RestGroup.Keys));
         _app = builder.Build();
         _app.UseUndecodedPaths();
         _app.RequireDeclaredStatuses();

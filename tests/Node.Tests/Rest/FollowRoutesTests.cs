@@ -80,14 +80,12 @@ public sealed class FollowRoutesTests
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services
-            .AddSingleton(TimeProvider.System)
             .AddSingleton<IKeyValueService, FakeKeyValueService>()
             .AddSingleton(UnusedService.Of<IKeyBrowserService>())
             .AddSingleton(UnusedService.Of<IChangeLogService>())
             .AddSingleton<ILeaseService, FakeLeaseService>()
             .AddSingleton<IWatchService, FakeWatchService>()
-            .AddSingleton<ICallerService, OpenCallers>()
-            .AddRestApi();
+            .AddRestApiWithoutNode();
         if (follow is not null)
         {
             builder.Services.AddSingleton(follow);
@@ -99,15 +97,6 @@ public sealed class FollowRoutesTests
         app.UseRestApi();
         await app.StartAsync();
         return app;
-    }
-
-    private sealed class OpenCallers : ICallerService
-    {
-        public bool IsAuthenticationEnabled => false;
-
-        public ValueTask<string> NameAsync(CallContext context) => ValueTask.FromResult("");
-
-        public ValueTask<bool> IsRootAsync(CallContext context) => ValueTask.FromResult(true);
     }
 
     private sealed class FakeFollow : IFollowService

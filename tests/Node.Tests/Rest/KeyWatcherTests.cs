@@ -86,14 +86,13 @@ public sealed class KeyWatcherTests
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services
-            .AddSingleton(TimeProvider.System)
+            .AddRestApiWithoutNode(options => options.Heartbeat = heartbeat)
             .AddSingleton<IKeyValueService, FakeKeyValueService>()
             .AddSingleton(UnusedService.Of<IKeyBrowserService>())
             .AddSingleton(UnusedService.Of<IChangeLogService>())
             .AddSingleton<ILeaseService, FakeLeaseService>()
             .AddSingleton<IWatchService>(watches)
-            .AddSingleton<INodeHealth>(new FakeHealth { HasLeader = hasLeader })
-            .AddRestApi(options => options.Heartbeat = heartbeat);
+            .AddSingleton<INodeHealth>(new FakeHealth { HasLeader = hasLeader });
         WebApplication app = builder.Build();
         app.UseUndecodedPaths();
         app.RequireDeclaredStatuses();

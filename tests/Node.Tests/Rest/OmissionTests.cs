@@ -280,14 +280,6 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
     /// <summary>The user shop may use only /shop/eu/, and guest nothing. The history before revision 6 is compacted.</summary>
     public sealed class Member : IAsyncLifetime
     {
-        private static readonly Type[] Services =
-        [
-            typeof(IKeyValueService), typeof(KeyValueService), typeof(ILeaseService), typeof(IWatchService), typeof(IAccessService),
-            typeof(ICallerService), typeof(Authorizer), typeof(IKeyBrowserService), typeof(IChangeLogService), typeof(IBackupReadService),
-            typeof(IRunLog), typeof(ILimitService), typeof(IBusiestService), typeof(IClientInspector), typeof(ClientMemory),
-            typeof(MemoryBudget), typeof(TimeProvider),
-        ];
-
         private AuthNode _node = null!;
         private CallContext _root = null!;
 
@@ -322,12 +314,7 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
             WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
             builder.Logging.ClearProviders();
             builder.WebHost.ConfigureKestrel(static kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-            foreach (Type service in Services)
-            {
-                builder.Services.AddSingleton(service, _node.Get<IServiceProvider>().GetRequiredService(service));
-            }
-
-            builder.Services.AddRestApi();
+            builder.Services.AddRestApiOf(_node);
             App = builder.Build();
             App.UseUndecodedPaths();
             App.UseRestApi();

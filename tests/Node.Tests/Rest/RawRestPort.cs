@@ -33,15 +33,6 @@ namespace WebEtcd.Node.Tests.Rest;
 /// </summary>
 public sealed class RawRestPort : IAsyncLifetime
 {
-    private static readonly Type[] s_services =
-    [
-        typeof(IKeyValueService), typeof(KeyValueService), typeof(IRangeSource), typeof(ILeaseService), typeof(IWatchService),
-        typeof(IAuthService), typeof(IAccessService), typeof(ICallerService), typeof(Authorizer), typeof(IClusterService),
-        typeof(IMaintenanceService), typeof(IKeyBrowserService), typeof(IChangeLogService), typeof(IBackupReadService), typeof(IRunLog),
-        typeof(ILimitService), typeof(ICredentialService), typeof(ClientConnections), typeof(ClientMemory), typeof(MemoryBudget),
-        typeof(TimeProvider),
-    ];
-
     private WebApplication _app = null!;
     private IPEndPoint _address = null!;
 
@@ -61,12 +52,7 @@ public sealed class RawRestPort : IAsyncLifetime
         TlsOptions generated = new() { Auto = true, SelfSignedYears = 1 };
         TlsContext tls = new(generated, AuthorityKind.Clients, ["localhost"], TimeProvider.System, NullLogger.Instance);
         builder.Services.AddSingleton(new NodeTls(tls, null));
-        foreach (Type service in s_services)
-        {
-            builder.Services.AddSingleton(service, Node.Get<IServiceProvider>().GetRequiredService(service));
-        }
-
-        builder.Services.AddGrpcApi().AddRestApi();
+        builder.Services.AddGrpcApi().AddRestApiOf(Node);
         _app = builder.Build();
         _app.UseGrpcApi();
         _app.UseUndecodedPaths();

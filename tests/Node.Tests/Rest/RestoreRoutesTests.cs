@@ -40,17 +40,7 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services
-            .AddSingleton(TimeProvider.System)
-            .AddSingleton(_node.Keys)
-            .AddSingleton(_node.Leases)
-            .AddSingleton(_node.Get<IKeyBrowserService>())
-            .AddSingleton(_node.Get<IChangeLogService>())
-            .AddSingleton(_node.Get<IWatchService>())
-            .AddSingleton(_node.Get<IBackupReadService>())
-            .AddSingleton(_node.Get<IAccessService>())
-            .AddSingleton(_node.Get<IRunLog>())
-            .AddRestApi();
+        builder.Services.AddRestApiOf(_node);
         _app = builder.Build();
         _app.UseUndecodedPaths();
         _app.RequireDeclaredStatuses();

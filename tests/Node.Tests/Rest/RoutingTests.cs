@@ -158,7 +158,6 @@ public sealed class RoutingTests
         builder.Logging.AddFilter(typeof(RouteEndpoint).Namespace, LogLevel.Trace);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         builder.Services
-            .AddSingleton(TimeProvider.System)
             .AddSingleton<IKeyValueService, FakeKeyValueService>()
             .AddSingleton(UnusedService.Of<IKeyBrowserService>())
             .AddSingleton(UnusedService.Of<IChangeLogService>())
@@ -166,7 +165,7 @@ public sealed class RoutingTests
             .AddSingleton(UnusedService.Of<IFollowService>())
             .AddSingleton<FindingNotifier>(static _ => null!)
             .AddGatewayDescription()
-            .AddRestApi();
+            .AddRestApiWithoutNode();
         WebApplication app = builder.Build();
         app.UseUndecodedPaths();
         app.UseRestApi();

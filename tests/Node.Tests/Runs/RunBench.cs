@@ -2,6 +2,7 @@ using System.Text;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
@@ -21,7 +22,8 @@ internal sealed class RunBench : IKeyValueService
         Call = new CallContext { Token = caller?.Token, Origin = new CallOrigin(ChangeSource.Rest, "10.0.0.7", "tester/1") }.WithNote(caller?.Note ?? "");
         IRunLog log = memberId is { } id ? new LogOfMember(node.Get<IRunLog>(), id) : node.Get<IRunLog>();
         Service = new RunService(
-            this, node.Leases, node.Get<IAccessService>(), log, node.Get<IChangeLogService>(), time ?? TimeProvider.System);
+            this, node.Leases, node.Get<IAccessService>(), log, node.Get<IChangeLogService>(), time ?? TimeProvider.System,
+            node.Get<MemoryBudget>());
     }
 
     public CallContext Call { get; }

@@ -1,9 +1,12 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Hubs;
+using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Fakes;
 
 namespace WebEtcd.Node.Tests.Security;
 
@@ -17,7 +20,7 @@ public sealed class HubOriginTests
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        builder.Services.AddClusterHub();
+        builder.Services.AddClusterHub().AddSingleton<ICallerService, OpenCallers>();
         await using WebApplication app = builder.Build();
         app.MapClusterHub(["*", "https://a.example", "https://b.example/", "https://C.example"]);
         await app.StartAsync(cancellation);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Consensus;
@@ -17,7 +18,7 @@ public sealed class LoginsTests
     {
         await using AuthNode node = await TokenNode.StartAsync();
         var caller = new CallContext { Peer = "10.0.0.7:1" };
-        FailedLogins failures = new(TimeProvider.System);
+        FailedLogins failures = new(TimeProvider.System, NullLogger<FailedLogins>.Instance);
         ClockWithAction clock = new(() =>
         {
             for (int i = 0; i < 10 * FailedLogins.MaxFailuresOfUser; i++)
@@ -36,7 +37,7 @@ public sealed class LoginsTests
     public void An_old_password_throttles_only_its_user_and_its_forwarded_address()
     {
         ManualTime time = new();
-        FailedLogins failures = new(time);
+        FailedLogins failures = new(time, NullLogger<FailedLogins>.Instance);
         for (int i = 0; i < 7200; i++)
         {
             time.Advance(TimeSpan.FromSeconds(0.5));
@@ -78,7 +79,7 @@ public sealed class LoginsTests
     [Fact]
     public void Changing_forwarded_addresses_do_not_lift_the_limit_of_the_connection()
     {
-        FailedLogins failures = new(new ManualTime());
+        FailedLogins failures = new(new ManualTime(), NullLogger<FailedLogins>.Instance);
         for (int i = 0; i < FailedLogins.MaxFailuresOfAddress; i++)
         {
             Assert.Null(RefusalOf(failures, "root", Forwarded($"10.0.0.{i}")));
@@ -100,7 +101,7 @@ public sealed class LoginsTests
     public async Task Only_distinct_wrong_passwords_throttle_a_proxy(bool areDistinct)
     {
         await using AuthNode node = await TokenNode.StartAsync();
-        FailedLogins failures = new(new ManualTime());
+        FailedLogins failures = new(new ManualTime(), NullLogger<FailedLogins>.Instance);
         AuthStore auth = node.Get<AuthStore>();
         using PasswordChecker passwords = new(4, TimeProvider.System);
         Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, failures);
@@ -120,7 +121,7 @@ public sealed class LoginsTests
         await using AuthNode node = await TokenNode.StartAsync();
         AuthStore auth = node.Get<AuthStore>();
         using PasswordChecker passwords = new(4, TimeProvider.System);
-        Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, new FailedLogins(new ManualTime()));
+        Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, new FailedLogins(new ManualTime(), NullLogger<FailedLogins>.Instance));
         Assert.False(await logins.VerifyAsync(auth.State, "alice", "next", Forwarded("10.0.0.1")));
 
         // Hashing throws for a canceled call.

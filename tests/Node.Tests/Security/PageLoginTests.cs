@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Errors;
@@ -68,7 +69,7 @@ public sealed class PageLoginTests
         await using AuthNode node = await AuthNode.StartAsync(
             Directory.CreateTempSubdirectory("webetcd-auth-").FullName,
             [],
-            services => services.AddSingleton(new FailedLogins(new ManualTime())));
+            services => services.AddSingleton(new FailedLogins(new ManualTime(), NullLogger<FailedLogins>.Instance)));
         await node.EnableAsync();
         node.LoseLeader();
         for (int i = 0; i < FailedLogins.MaxFailuresOfUser; i++)

@@ -11,6 +11,7 @@ using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Node.Tests.Rest;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
@@ -23,14 +24,6 @@ namespace WebEtcd.Node.Tests.Writes;
 internal sealed class WriteMember(AuthNode node, WebApplication port, CallContext root, CallContext alice) : IAsyncDisposable
 {
     public const string Scenes = "/scenes/";
-
-    private static readonly Type[] s_services =
-    [
-        typeof(IKeyValueService), typeof(KeyValueService), typeof(IRangeSource), typeof(ILeaseService), typeof(IWatchService),
-        typeof(IAuthService), typeof(IAccessService), typeof(ICallerService), typeof(Authorizer), typeof(IClusterService),
-        typeof(IMaintenanceService), typeof(IKeyBrowserService), typeof(IChangeLogService), typeof(IBackupReadService), typeof(IRunLog),
-        typeof(ILimitService), typeof(ClientConnections), typeof(ClientMemory), typeof(MemoryBudget), typeof(TimeProvider),
-    ];
 
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
@@ -53,12 +46,7 @@ internal sealed class WriteMember(AuthNode node, WebApplication port, CallContex
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.ListenOnClientPort([new IPEndPoint(IPAddress.Loopback, 0)], new ClientPortOptions());
-        foreach (Type service in s_services)
-        {
-            builder.Services.AddSingleton(service, node.Get<IServiceProvider>().GetRequiredService(service));
-        }
-
-        builder.Services.AddGrpcApi().AddRestApi();
+        builder.Services.AddGrpcApi().AddRestApiOf(node);
         WebApplication port = builder.Build();
         port.UseGrpcApi();
         port.UseUndecodedPaths();

@@ -74,7 +74,8 @@ internal sealed class DamageOverseer(DrillWorld world)
     {
         MemberLife life = pod.Host.Life!;
         var all = new RangeRequest { Key = ByteString.CopyFrom(0), RangeEnd = ByteString.CopyFrom(0) };
-        if (new StateReader(life.State, life.Runtime.FailStop).Range(all).Kvs.FirstOrDefault(pair => !KeyWriter.IsIntact(pair)) is { } wrong)
+        var reader = new StateReader(life.State, life.Runtime.FailStop, memory: null, life.Runtime.Clock.Time);
+        if (reader.Range(all).Kvs.FirstOrDefault(pair => !KeyWriter.IsIntact(pair)) is { } wrong)
         {
             DrillChecks.Fail($"a wrong answer is given: {wrong} from {pod.Name}");
         }

@@ -10,8 +10,8 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Hubs;
 
 /// <summary>
-/// The public hub under <c>/hubs/cluster</c>, for scripts as well as pages. Three streams, with the same rights as the REST API:
-/// <c>ClusterEvents()</c>, <c>Metrics(intervalMs)</c> and <c>WatchKeys(key, rangeEnd, fromRevision)</c>.
+/// The public hub under <c>/hubs/cluster</c>, for scripts and other programs; the dashboard does not use it. Three streams, with
+/// the same rights as the REST API: <c>ClusterEvents()</c>, <c>Metrics(intervalMs)</c> and <c>WatchKeys(key, rangeEnd, fromRevision)</c>.
 /// </summary>
 /// <remarks>
 /// A script without a SignalR client speaks the JSON protocol: open a WebSocket on <c>/hubs/cluster</c>, send
@@ -30,11 +30,14 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     public const int MaxIntervalMs = 60_000;
     private const string StreamSlotsKey = "streams";
 
+    /// <summary>The request that opened the connection. All of the hub's transports use HTTP.</summary>
+    private HttpContext Http => Context.GetHttpContext() ?? throw new InvalidOperationException("the hub's connection has no HTTP request");
+
     /// <summary>Streams the recent events, and then new events in batches.</summary>
     public async IAsyncEnumerable<EventBatch> ClusterEvents([EnumeratorCancellation] CancellationToken cancellation)
     {
-        string user = await HubAccess.CheckAsync(Context.GetHttpContext());
-        bool isRoot = await HubAccess.IsRootAsync(Context.GetHttpContext());
+        string user = await HubAccess.CheckAsync(Http);
+        bool isRoot = await HubAccess.IsRootAsync(Http);
         EventMessage MessageOf(ClusterEvent item) => EventMessage.Of(isRoot ? item : item with { Text = item.TextForAll() });
         using StreamSlot slot = TakeSlot();
         using ClusterSubscription subscription = observer.Subscribe();
@@ -43,8 +46,8 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         yield return new EventBatch([.. recent.Where(cursor.TryPass).Select(MessageOf)], 0);
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(cancellation))
         {
-            await HubAccess.CheckAgainAsync(Context.GetHttpContext(), user);
-            isRoot = isRoot && !HubAccess.LacksRootRole(Context.GetHttpContext(), user);
+            await HubAccess.CheckAgainAsync(Http, user);
+            isRoot = isRoot && !HubAccess.LacksRootRole(Http, user);
 
             // The initial state and the first change may contain the same event.
             EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(MessageOf)];
@@ -64,12 +67,12 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
             throw new HubException($"intervalMs is {intervalMs}; it must be from {MinIntervalMs} to {MaxIntervalMs}");
         }
 
-        string user = await HubAccess.CheckAsync(Context.GetHttpContext());
+        string user = await HubAccess.CheckAsync(Http);
         using StreamSlot slot = TakeSlot();
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(intervalMs), time);
         do
         {
-            await HubAccess.CheckAgainAsync(Context.GetHttpContext(), user);
+            await HubAccess.CheckAgainAsync(Http, user);
             yield return MetricsMessage.Of(observer.Current, time.GetUtcNow());
         }
         while (await timer.WaitForNextTickAsync(cancellation));
@@ -90,18 +93,17 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         using StreamSlot slot = TakeSlot();
         await using IWatchSession session = OpenSession(cancellation);
         await using CancellationTokenRegistration onEvicted = session.Evicted.Register(Context.Abort);
-        HttpContext? http = Context.GetHttpContext();
         await CreateWatchAsync(session, create, cancellation);
         while (await ReadAsync(session, cancellation) is { } response)
         {
             long size = HttpBuffers.SizeOf(response);
-            if (http is not null && size * WholeResponses.CopiesAsJson > HttpBuffers.MemoryOf(http).Budget.WorkBytes)
+            if (size * WholeResponses.CopiesAsJson > HttpBuffers.MemoryOf(Http).Budget.WorkBytes)
             {
                 yield return WatchBatch.TooLarge(response);
                 yield break;
             }
 
-            using HeldBytes? held = http is null ? null : await HttpBuffers.ReserveAsync(http, size, cancellation);
+            using HeldBytes? held = await HttpBuffers.ReserveAsync(Http, size, cancellation);
             yield return WatchBatch.Of(response);
             if (response.Canceled)
             {
@@ -148,7 +150,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     {
         try
         {
-            return watches.Open(HubAccess.ContextOf(Context.GetHttpContext(), cancellation));
+            return watches.Open(HubAccess.ContextOf(Http, cancellation));
         }
         catch (EtcdException e)
         {

@@ -21,7 +21,7 @@ public static class ClusterHubEndpoints
     private const long MaxRequestBytes = 256 * 1024;
     private const long BufferBytes = 1 << 20;
 
-    /// <summary>Adds SignalR with the JSON protocol. The host provides <c>IClusterObserver</c> and <c>IWatchService</c>.</summary>
+    /// <summary>Adds SignalR with the JSON protocol. The host provides <c>IClusterObserver</c>, <c>IWatchService</c> and <c>ICallerService</c>.</summary>
     public static IServiceCollection AddClusterHub(this IServiceCollection services)
     {
         services.AddSignalR()
@@ -103,13 +103,12 @@ internal static class HubAccess
 
     /// <summary>Returns the caller's user; empty while authentication is off.</summary>
     /// <exception cref="HubException">The call has no valid token.</exception>
-    public static async Task<string> CheckAsync(HttpContext? http)
+    public static async Task<string> CheckAsync(HttpContext http)
     {
         try
         {
-            return CallersOf(http) is { IsAuthenticationEnabled: true } callers
-                ? await callers.NameAsync(ContextOf(http, http!.RequestAborted))
-                : "";
+            ICallerService callers = CallersOf(http);
+            return callers.IsAuthenticationEnabled ? await callers.NameAsync(ContextOf(http, http.RequestAborted)) : "";
         }
         catch (EtcdException error)
         {
@@ -118,35 +117,34 @@ internal static class HubAccess
     }
 
     /// <summary>Also true while authentication is off. Call it after <see cref="CheckAsync"/>.</summary>
-    public static async Task<bool> IsRootAsync(HttpContext? http) =>
-        CallersOf(http) is not { IsAuthenticationEnabled: true } callers
-        || await callers.IsRootAsync(ContextOf(http, http!.RequestAborted));
+    public static async Task<bool> IsRootAsync(HttpContext http) =>
+        !CallersOf(http).IsAuthenticationEnabled || await CallersOf(http).IsRootAsync(ContextOf(http, http.RequestAborted));
 
-    public static bool LacksRootRole(HttpContext? http, string user) => CallersOf(http)?.LacksRootRole(user) == true;
+    public static bool LacksRootRole(HttpContext http, string user) => CallersOf(http).LacksRootRole(user);
 
     /// <summary>A running stream outlasts a session, but neither its user nor a named token.</summary>
     /// <exception cref="HubException">The user was deleted, or the caller's named token was revoked or has expired.</exception>
-    public static Task CheckAgainAsync(HttpContext? http, string user) =>
-        CallersOf(http)?.IsLockedOut(user) == true || (TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null)
+    public static Task CheckAgainAsync(HttpContext http, string user) =>
+        CallersOf(http).IsLockedOut(user) || (TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null)
             ? CheckAsync(http)
             : Task.CompletedTask;
 
     /// <summary>Returns the token that the client sent when it connected; null if it sent none.</summary>
-    private static string? TokenOf(HttpContext? http) =>
-        BearerToken.Parse(http?.Request.Headers.Authorization.FirstOrDefault() ?? http?.Request.Query["access_token"].FirstOrDefault());
+    private static string? TokenOf(HttpContext http) =>
+        BearerToken.Parse(http.Request.Headers.Authorization.FirstOrDefault() ?? http.Request.Query["access_token"].FirstOrDefault());
 
-    public static CallContext ContextOf(HttpContext? http, CancellationToken cancellation)
+    public static CallContext ContextOf(HttpContext http, CancellationToken cancellation)
     {
-        IClientPeerFeature? peer = http?.Features.Get<IClientPeerFeature>();
+        IClientPeerFeature? peer = http.Features.Get<IClientPeerFeature>();
         return new CallContext
         {
             Token = TokenOf(http),
-            Peer = peer?.Peer ?? http?.Connection.RemoteIpAddress?.ToString() ?? "",
-            Origin = (peer as ClientConnection)?.OriginOf(ChangeSource.Rest, http!.Request.Headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address),
+            Peer = peer?.Peer ?? http.Connection.RemoteIpAddress?.ToString() ?? "",
+            Origin = (peer as ClientConnection)?.OriginOf(ChangeSource.Rest, http.Request.Headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address),
             Api = "hub",
             Cancellation = cancellation,
         };
     }
 
-    private static ICallerService? CallersOf(HttpContext? http) => http?.RequestServices.GetService<ICallerService>();
+    private static ICallerService CallersOf(HttpContext http) => http.RequestServices.GetRequiredService<ICallerService>();
 }

@@ -15,15 +15,13 @@ namespace WebEtcd.Node.Api.Rest;
 /// Does what all routes of <c>/api/v1</c> share: it counts the call, checks leader, sign-in, the names of parameters and unused
 /// bodies, and sends errors as problems. It runs before the parameters of a handler are bound, which an endpoint filter would not.
 /// </summary>
-/// <param name="node">Null in a host without a cluster.</param>
-/// <param name="callers">Null in a host without users.</param>
 /// <param name="spans">Null while tracing is off.</param>
 internal sealed class CallFilter(
     NameHints hints,
     IHostApplicationLifetime lifetime,
     ILogger<CallFilter> logger,
-    INodeHealth? node = null,
-    ICallerService? callers = null,
+    INodeHealth node,
+    ICallerService callers,
     RequestSpans? spans = null)
 {
     public void AddTo(IEndpointConventionBuilder routes) => routes.Finally(endpoint =>
@@ -46,7 +44,7 @@ internal sealed class CallFilter(
             CancellationToken stopping = rules.EndsWhenServerStops ? lifetime.ApplicationStopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);
             await LeaderRequirement.CheckAsync(gatewayCall.Context, node);
-            if (callers is { IsAuthenticationEnabled: true })
+            if (callers.IsAuthenticationEnabled)
             {
                 if (hasPassword)
                 {

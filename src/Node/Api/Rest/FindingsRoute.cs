@@ -13,7 +13,7 @@ internal sealed class FindingsRoute(
     IClusterObserver cluster,
     IFindingSource nodeFindings,
     ICallerService callers,
-    IBackupSchedule? backups = null) : IRestRoutes
+    IBackupSchedule backups) : IRestRoutes
 {
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/findings", (FindingsRoute route, RestCall call) => route.HandleAsync(call))
@@ -44,8 +44,8 @@ internal sealed class FindingsRoute(
             finding.LeaderMove?.Command,
             finding.Code.Name,
             finding.Subject));
-        IEnumerable<CheckBody> checks = ClusterChecks.Of(view, found, backups?.State)
+        IEnumerable<CheckBody> checks = ClusterChecks.Of(view, found, backups.State)
             .Select(check => new CheckBody(check.Name, check.Result.ToString().ToLowerInvariant(), check.Fact, (long?)check.Age?.TotalSeconds));
-        return new FindingListBody(view.FindServing()?.Name, $"{view.ClusterId:x}", backups?.State?.Continuous?.Loss, findings, checks);
+        return new FindingListBody(view.FindServing()?.Name, $"{view.ClusterId:x}", backups.State?.Continuous?.Loss, findings, checks);
     }
 }

@@ -16,9 +16,9 @@ namespace WebEtcd.Node.Services.Ranges;
 /// affects more than one client: the node stops.
 /// </summary>
 /// <param name="memory">Limits reads whose records are all in memory at once; null for no limit.</param>
-internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failStop, MemoryBudget? memory = null, TimeProvider? time = null)
+internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failStop, MemoryBudget? memory, TimeProvider time)
 {
-    public RunningReads? RunningReads { get; } = memory is null ? null : new RunningReads(memory, time ?? TimeProvider.System);
+    public RunningReads? RunningReads { get; } = memory is null ? null : new RunningReads(memory, time);
 
     public Histogram HashDurations { get; } = Histogram.OfSeconds(0.01, 15);
 

@@ -100,6 +100,7 @@ internal sealed class DemoNode : INodeUnderTest
         builder.Services.AddSingleton(outages.Before<IClusterLogService>(logs));
         builder.Services.AddSingleton(outages.Before<INodeSettingsService>(new FakeNodeSettingsService()));
         builder.Services.AddSingleton<IRunLog>(new FakeRunLog(store) { Limits = FakeRunLog.Small });
+        builder.Services.AddSingleton<ICallerService, OpenCallers>().AddSingleton(PageMemory.CreateSmall());
         builder.Services.AddSingleton<IClusterObserver>(observer);
         builder.Services.AddSingleton<IClusterArchive>(archive);
         FakeSlowRequests slowRequests = new();

@@ -14,8 +14,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Rest.Keys;
 
 /// <summary>Streams the changes of a key or a prefix as server-sent events, until the client disconnects or the server stops.</summary>
-/// <param name="node">Null in a host without a cluster.</param>
-internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, TimeProvider time, INodeHealth? node = null)
+internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, TimeProvider time, INodeHealth node)
 {
     public const int MaxTimeoutSeconds = 7 * 24 * 60 * 60;
     private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
@@ -154,7 +153,7 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
             await ((Task)pending.WaitAsync(options.Heartbeat, time, CancellationToken.None)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!pending.IsCompleted)
             {
-                events.WriteHeartbeat(isLeaderless: node is not null && !await node.WaitForLeaderAsync(cancellation));
+                events.WriteHeartbeat(isLeaderless: !await node.WaitForLeaderAsync(cancellation));
                 await http.Response.BodyWriter.FlushAsync(cancellation);
                 await session.SendAsync(ProgressRequest, cancellation);
             }

@@ -14,7 +14,7 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 /// Suggests the name that a caller has probably meant. It reads with the caller's rights, so it reveals no other key. It uses the service without the audit
 /// log, because the caller has not asked for these reads.
 /// </summary>
-internal sealed class NameHints(KeyValueService? keys = null, Authorizer? authorizer = null)
+internal sealed class NameHints(KeyValueService keys, Authorizer authorizer)
 {
     /// <summary>Adds the next step to a missing key and to a refusal. Returns other problems as they are.</summary>
     /// <param name="namesKeys">Whether <see cref="RestCall.Key"/> is a key or a prefix, and not an ID.</param>
@@ -111,7 +111,7 @@ internal sealed class NameHints(KeyValueService? keys = null, Authorizer? author
         };
         try
         {
-            return keys is null ? null : (await keys.RangeAsync(request, context)).Count > 0;
+            return (await keys.RangeAsync(request, context)).Count > 0;
         }
         catch (Exception error) when (error is EtcdException or OperationCanceledException)
         {
@@ -123,7 +123,7 @@ internal sealed class NameHints(KeyValueService? keys = null, Authorizer? author
     {
         try
         {
-            return (authorizer is null ? null : (await authorizer.IdentifyAsync(context)).Token) switch
+            return (await authorizer.IdentifyAsync(context)).Token switch
             {
                 { Folder.IsEmpty: false } token => $"This token is limited to the folder '{token.Folder.ToStringUtf8()}'{(token.IsReadOnly ? ", and to reading" : "")}.",
                 { IsReadOnly: true } => "This token is limited to reading.",
