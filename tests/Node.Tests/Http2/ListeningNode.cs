@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Dashboard;
+using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Memory;
@@ -21,7 +22,7 @@ internal sealed class ListeningNode : IAsyncDisposable
     private readonly WebApplication _app;
     private Task? _stop;
 
-    private ListeningNode(Action<IServiceCollection>? replace)
+    private ListeningNode(Action<IServiceCollection>? replace, string[] moreFlags)
     {
         string[] flags =
         [
@@ -33,6 +34,7 @@ internal sealed class ListeningNode : IAsyncDisposable
 
             // A single member campaigns at once, so this only gives its requests more time on a busy machine.
             "--election-timeout=10000",
+            .. moreFlags,
         ];
         NodeOptionsResult parsed = NodeOptionsParser.Parse(flags, new Dictionary<string, string?>());
         Assert.Empty(parsed.Errors);
@@ -46,25 +48,31 @@ internal sealed class ListeningNode : IAsyncDisposable
         builder.Logging.ClearProviders().SetMinimumLevel(LogLevel.Error).AddProvider(Errors);
         builder.ListenOnClientPort([Plain], port);
         builder.ListenOnTlsPort([Encrypted], port);
-        builder.Services.AddNode(options, memory: Memory).AddApis(options).AddDashboard();
+        builder.Services.AddNode(options, memory: Memory).AddApis(options).AddDashboard().AddClusterHub();
         builder.Services.AddSingleton(p => new ConnectionGuard(Memory, p.GetRequiredService<ILogger<ConnectionGuard>>()));
         replace?.Invoke(builder.Services);
         _app = builder.Build();
-        _app.MapApis(options.Proxy, pages => pages.MapDashboard());
+        _app.MapApis(options.Proxy, pages =>
+        {
+            pages.MapClusterHub();
+            pages.MapDashboard();
+        });
     }
 
     public IPEndPoint Plain { get; } = new(IPAddress.Loopback, LoopbackPorts.Free());
 
     public IPEndPoint Encrypted { get; } = new(IPAddress.Loopback, LoopbackPorts.Free());
 
+    public IServiceProvider Services => _app.Services;
+
     public MemoryBudget Memory { get; } = new(Ceilings.HeapOf(Ceilings.MinLimitBytes));
 
     /// <summary>The log, from the level Error.</summary>
     public CapturedLogs Errors { get; } = new();
 
-    public static async Task<ListeningNode> StartAsync(Action<IServiceCollection>? replace = null)
+    public static async Task<ListeningNode> StartAsync(Action<IServiceCollection>? replace = null, params string[] flags)
     {
-        var node = new ListeningNode(replace);
+        var node = new ListeningNode(replace, flags);
         await node._app.StartAsync().Soon();
         return node;
     }

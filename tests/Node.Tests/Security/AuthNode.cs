@@ -77,6 +77,9 @@ internal sealed class AuthNode : IAsyncDisposable
         return new AuthNode(directory, services.BuildServiceProvider());
     }
 
+    /// <summary>The same helpers for a member that a web host runs. The host stops it, so do not dispose the result.</summary>
+    public static AuthNode Of(IServiceProvider host) => new(directory: "", (ServiceProvider)host);
+
     public static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
     /// <summary>Makes the member believe in a leader to which it has no connection. It still commits its own writes.</summary>
