@@ -78,6 +78,10 @@ internal sealed class Measurement(ServerCommand command, string dataDirectory, C
     /// <summary>Returns the same measurement with members that are this far apart.</summary>
     public Measurement WithRoundTrip(TimeSpan roundTrip) => new(command with { PeerRoundTrip = roundTrip }, dataDirectory, Options);
 
+    /// <summary>Returns the same measurement with further flags for both systems.</summary>
+    public Measurement WithFlags(params (string Name, string Value)[] flags) =>
+        new(command with { Flags = [.. command.Flags, .. flags] }, dataDirectory, Options);
+
     private LoadOptions WithDuration(LoadOptions load, ServerGroup server)
         => load with { Server = server.Endpoint, Seconds = Options.Seconds, WarmupSeconds = Options.WarmupSeconds };
 }

@@ -50,6 +50,7 @@ internal static class Rows
         .. MemoryRows("memory", "memory", options, server => server.ResidentMiB),
         .. OperatingSystem.IsLinux() ? MemoryRows("anonymous", "anonymous memory", options, server => server.AnonymousMiB) : [],
         new("cpu-idle", "CPU, idle and empty", "% of a core", false, FootprintRows.IdleCpuAsync),
+        .. TracingRows.All(),
         .. CostRows.All(options),
         .. CallCostRows.All(),
         .. ScenarioRows.All(options),
