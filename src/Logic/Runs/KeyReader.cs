@@ -35,7 +35,8 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
             {
                 RangeRequest range = new()
                 {
-                    Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly, MayOmitLeases = true,
+                    Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly,
+                    MayOmitLeases = true, MayOmitCount = true,
                 };
                 RangeResponse page = await CallAsync(
                     () => keys.RangeAsync(range, call),

@@ -7,4 +7,10 @@ public sealed partial class RangeRequest
     /// Only for the node's own reads: it is neither sent nor cloned.
     /// </summary>
     public bool MayOmitLeases { get; init; }
+
+    /// <summary>
+    /// Lets the answer's count be too low, so that the keys beyond the limit need not be visited. Its <c>More</c> stays exact.
+    /// Only for the node's own reads: it is neither sent nor cloned.
+    /// </summary>
+    public bool MayOmitCount { get; set; }
 }

@@ -6,8 +6,8 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
-/// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It reads the key index once, skips leaves without a recent enough
-/// change, and releases the lock between leaves and within long histories.
+/// Lists the changes below a prefix, or those of its keys that a user may read, newest first. It searches the most recently changed leaves of the key index
+/// first, ends when the others are too old for the page, and releases the lock between leaves and within long histories.
 /// </summary>
 internal sealed class ChangeLister(MvccStore store)
 {
@@ -30,13 +30,21 @@ internal sealed class ChangeLister(MvccStore store)
         (long first, long last) = FindRevisionRange(query, current);
         var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last);
         var selector = new ChangeSelector(store, query, newest);
-        long compacted = Math.Max(0, store.CompactedRevision);
+        var leaves = new NewestLeaves(store, Math.Min(last, query.Before?.Revision ?? last));
         foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? KeysOf(query)).Intervals)
         {
             ReadOnlyMemory<byte> firstKey = begin.Span.SequenceCompareTo(query.FirstKey.Span) < 0 ? query.FirstKey : begin;
-            compacted = Math.Max(compacted, Collect(firstKey.ToArray(), EarlierEnd(end, query.EndKey), query.Contains, selector));
+            leaves.Add(new IndexRange(firstKey.ToArray(), EarlierEnd(end, query.EndKey)?.ToArray()));
         }
 
+        List<FoundChange> batch = [];
+        while (leaves.TryTake(selector.FirstRevision, out IndexRange range))
+        {
+            Collect(range, query.Contains, selector, batch);
+        }
+
+        // Read after the search, because a compaction meanwhile may have removed changes.
+        long compacted = Math.Max(0, store.CompactedRevision);
         List<FoundChange> found = selector.Finish();
         ChangePlace? next = found.Count > query.Limit ? found[query.Limit - 1].Place : null;
         return new ChangeListPage(Describe(found.Take(query.Limit), query.Origin), next, compacted, current)
@@ -112,31 +120,27 @@ internal sealed class ChangeLister(MvccStore store)
         return keys;
     }
 
-    /// <summary>Adds the matching changes of the keys from <paramref name="begin"/> to before <paramref name="end"/>. Returns the latest compacted revision; older changes are incomplete.</summary>
-    private long Collect(byte[] begin, ReadOnlyMemory<byte>? end, ReadOnlyMemory<byte> contains, ChangeSelector selector)
+    /// <summary>Offers the changes of the range's matching keys to the selector.</summary>
+    /// <param name="batch">An empty list to work in.</param>
+    private void Collect(IndexRange range, ReadOnlyMemory<byte> contains, ChangeSelector selector, List<FoundChange> batch)
     {
-        byte[]? cursor = begin;
-        long compacted = 0;
+        byte[]? cursor = range.Begin;
         ChangePlace? resumeAt = null;
-        List<FoundChange> batch = [];
         while (cursor is not null)
         {
             using (store.Gate.Enter())
             {
-                compacted = Math.Max(0, store.CompactedRevision);
-                LeafNode leaf = store.Index.SeekLeaf(cursor, out int slot, out bool isSameKey, out cursor);
+                long compacted = Math.Max(0, store.CompactedRevision);
+                long firstRevision = selector.FirstRevision;
+                LeafNode leaf = store.Index.SeekLeaf(cursor, out int slot, out bool isSameKey, out byte[]? next);
+                cursor = next is not null && range.EndsAfter(next) ? next : null;
                 resumeAt = isSameKey ? resumeAt : null;
-                for (; slot < leaf.Count; slot++)
+                int endSlot = cursor is null && range.End is { } end ? leaf.LowerBound(end, out _) : leaf.Count;
+                for (; slot < endSlot; slot++)
                 {
                     byte[] key = leaf.Keys[slot];
-                    if (end is { } bound && key.AsSpan().SequenceCompareTo(bound.Span) >= 0)
-                    {
-                        cursor = null;
-                        break;
-                    }
-
-                    resumeAt = leaf.NewestRevision >= selector.FirstRevision && key.AsSpan().IndexOf(contains.Span) >= 0
-                        ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, selector.FirstRevision, batch)
+                    resumeAt = leaf.States[slot].Newest.Main >= firstRevision && key.AsSpan().IndexOf(contains.Span) >= 0
+                        ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, firstRevision, batch)
                         : null;
                     if (resumeAt is not null)
                     {
@@ -154,8 +158,6 @@ internal sealed class ChangeLister(MvccStore store)
             batch.Clear();
             selector.LimitUndecided();
         }
-
-        return compacted;
     }
 
     /// <summary>Copies the changes of a key, newest first. Returns where to resume if the batch is full.</summary>

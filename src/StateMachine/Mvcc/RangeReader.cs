@@ -124,7 +124,10 @@ internal sealed class RangeReader(MvccStore store)
                 {
                     // Read the latest revision, because its keys can be counted without a scan.
                     isStarted = true;
-                    walk = new RangeWalk(span, readsLatest ? store.CurrentRevision : revision, request.CountOnly ? 0 : limit);
+                    walk = new RangeWalk(span, readsLatest ? store.CurrentRevision : revision, request.CountOnly ? 0 : limit)
+                    {
+                        MayOmitCount = request.MayOmitCount,
+                    };
                 }
 
                 if (walk.Revision < store.CompactedRevision)

@@ -31,6 +31,9 @@ internal struct RangeWalk
     /// <summary>Number of keys in the range, if it was computed before all keys were found; otherwise -1.</summary>
     public long TotalKeys { get; set; }
 
+    /// <summary>Whether the walk may end at the first key that it only counts. <see cref="Count"/> can then be too low.</summary>
+    public bool MayOmitCount { get; init; }
+
     /// <summary>Number of keys found so far.</summary>
     public long FoundKeys { get; private set; }
 
@@ -55,7 +58,7 @@ internal struct RangeWalk
         int budget = MaxSlots;
         while (budget > 0 && !IsDone && !batch.IsFull)
         {
-            if (TotalKeys >= 0 && FoundKeys >= Math.Min(_maxKeys, TotalKeys))
+            if (TotalKeys >= 0 ? FoundKeys >= Math.Min(_maxKeys, TotalKeys) : MayOmitCount && FoundKeys > _maxKeys)
             {
                 IsDone = true;
                 return;

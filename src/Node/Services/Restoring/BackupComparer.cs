@@ -114,7 +114,11 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
         while (next is not null)
         {
             cancellation.ThrowIfCancellationRequested();
-            RangeRequest request = new() { Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = true, MayOmitLeases = true };
+            RangeRequest request = new()
+            {
+                Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = true,
+                MayOmitLeases = true, MayOmitCount = true,
+            };
             RangeResponse page = range(request);
             Revision = Revision > 0 ? Revision : page.Header.Revision;
             foreach (KeyValue added in page.Kvs.Where(kv => !_lastRevisions.ContainsKey(kv.Key)))

@@ -160,6 +160,7 @@ internal sealed class FlatPages(IKeyValueService keys)
             Revision = query.Revision,
             KeysOnly = query.KeysOnly,
             Limit = query.KeysOnly ? query.Limit : Math.Min(FirstStepKeys, query.Limit),
+            MayOmitCount = query.Cursor is not null,
         };
         RangeResponse part = await keys.RangeAsync(request, context);
         KeyPage page = new(query.Revision > 0 ? query.Revision : part.Header.Revision, query.Cursor?.Count ?? part.Count);
@@ -183,6 +184,7 @@ internal sealed class FlatPages(IKeyValueService keys)
 
             // Only the first read must be linearizable. Later reads use its revision, which this member has already applied.
             request.Serializable = true;
+            request.MayOmitCount = true;
             request.Revision = page.Revision;
             request.Key = ByteString.CopyFrom(next);
             request.Limit = Math.Clamp((PageBytes - bytes) * page.Keys.Count / Math.Max(1, bytes), 1, remaining);

@@ -1,0 +1,120 @@
+namespace WebEtcd.StateMachine.Mvcc;
+
+/// <summary>
+/// Visits the leaves of the key index, the most recently changed first, so that a search for the newest changes can end early. Keys
+/// move between leaves while the lock is released, so it queues ranges of keys instead of leaves. Used by one thread.
+/// </summary>
+/// <param name="lastRevision">Later changes are not searched for, so leaves that have them need no order. Must be committed.</param>
+/// <param name="maxQueued">If this many ranges wait, further leaves are visited in key order. A range takes 24 bytes.</param>
+internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxQueued = 32_768)
+{
+    /// <summary>By the negated revision after which no key of the range was changed.</summary>
+    private readonly PriorityQueue<IndexRange, long> _queued = new();
+    private readonly Queue<IndexRange> _due = new();
+
+    /// <summary>Adds keys to visit. Ranges must not overlap.</summary>
+    public void Add(IndexRange range)
+    {
+        if (range.EndsAfter(range.Begin))
+        {
+            _queued.Enqueue(range, -lastRevision);
+        }
+    }
+
+    /// <summary>Returns the next keys to search; false if no other key was changed at or after <paramref name="firstRevision"/>.</summary>
+    /// <param name="firstRevision">Must not decrease between calls.</param>
+    public bool TryTake(long firstRevision, out IndexRange range)
+    {
+        while (!_due.TryDequeue(out range))
+        {
+            if (!_queued.TryDequeue(out IndexRange newest, out long priority) || -priority < firstRevision)
+            {
+                return false;
+            }
+
+            using (store.Gate.Enter())
+            {
+                Split(newest, -priority, firstRevision);
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Reads the range's leaves below one inner node. Those that were changed at or after <paramref name="revision"/> become due.
+    /// The leaves between them are queued with their own, lower revision.
+    /// </summary>
+    private void Split(IndexRange range, long revision, long firstRevision)
+    {
+        if (SeekParent(range.Begin, out byte[]? next) is not { } parent)
+        {
+            _due.Enqueue(range);
+            return;
+        }
+
+        if (next is not null && range.EndsAfter(next))
+        {
+            _queued.Enqueue(range with { Begin = next }, -revision);
+            range = range with { End = next };
+        }
+
+        int last = LastChildOf(parent, range);
+        byte[] begin = range.Begin;
+        for (int child = parent.ChildOf(begin); child <= last; child++)
+        {
+            long newest = NewestRevisionOf(parent, child);
+            bool isDue = newest >= revision;
+            while (child < last && (NewestRevisionOf(parent, child + 1) >= revision) == isDue)
+            {
+                newest = Math.Max(newest, NewestRevisionOf(parent, ++child));
+            }
+
+            var part = new IndexRange(begin, child == last ? range.End : parent.Bounds[child]);
+            begin = part.End!;
+            if (newest < firstRevision)
+            {
+                continue;
+            }
+
+            if (isDue || _queued.Count >= maxQueued)
+            {
+                _due.Enqueue(part);
+            }
+            else
+            {
+                _queued.Enqueue(part, -newest);
+            }
+        }
+    }
+
+    /// <summary>Finds the parent of the key's leaf; null if the index is a single leaf.</summary>
+    /// <param name="next">The lowest possible key after the parent's leaves; null if they are the last.</param>
+    private InnerNode? SeekParent(ReadOnlySpan<byte> key, out byte[]? next)
+    {
+        next = null;
+        var node = store.Index.Root as InnerNode;
+        while (node?.Children[0] is InnerNode)
+        {
+            int child = node.ChildOf(key);
+            next = child < node.Count - 1 ? node.Bounds[child] : next;
+            node = (InnerNode)node.Children[child];
+        }
+
+        return node;
+    }
+
+    private static int LastChildOf(InnerNode parent, IndexRange range)
+    {
+        int child = range.End is { } end ? parent.ChildOf(end) : parent.Count - 1;
+        return child > 0 && !range.EndsAfter(parent.Bounds[child - 1]) ? child - 1 : child;
+    }
+
+    private static long NewestRevisionOf(InnerNode parent, int child) => ((LeafNode)parent.Children[child]).NewestRevision;
+}
+
+/// <summary>The keys from <paramref name="Begin"/> to before <paramref name="End"/>. A null end means no end.</summary>
+internal readonly record struct IndexRange(byte[] Begin, byte[]? End)
+{
+    public bool EndsAfter(ReadOnlySpan<byte> key) => End is null || key.SequenceCompareTo(End) < 0;
+}
