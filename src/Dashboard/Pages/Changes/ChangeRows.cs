@@ -68,7 +68,7 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
                 return first with { Changes = listed, Next = nextPage ?? page.Next };
             }
 
-            // Each request passes all keys, so a long run is read in growing steps.
+            // Each request passes the keys that changed since, so a long run is read in growing steps.
             int limit = Math.Min(Math.Max(MinChangesPerRequest, 8 * readCount), MaxReadChanges - readCount);
             page = await changes.ListAsync(query with { Before = next, Limit = limit }, call);
         }
