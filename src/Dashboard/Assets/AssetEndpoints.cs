@@ -31,10 +31,17 @@ internal static class AssetEndpoints
         }
 
         byte[] body = asset.Content;
-        if (asset.Brotli is { } brotli && AcceptsBrotli(context.Request.Headers.AcceptEncoding))
+        StringValues accepted = context.Request.Headers.AcceptEncoding;
+        if (Accepts(accepted, "br") && asset.Brotli is { } brotli)
         {
             headers.ContentEncoding = "br";
             body = brotli;
+        }
+        else if (Accepts(accepted, "gzip") && asset.Gzip is { } gzip)
+        {
+            // Browsers offer Brotli only over TLS and on localhost.
+            headers.ContentEncoding = "gzip";
+            body = gzip;
         }
 
         context.Response.ContentType = asset.ContentType;
@@ -45,7 +52,7 @@ internal static class AssetEndpoints
         }
     }
 
-    private static bool AcceptsBrotli(StringValues accepted) =>
+    private static bool Accepts(StringValues accepted, string encoding) =>
         StringWithQualityHeaderValue.TryParseList(accepted, out IList<StringWithQualityHeaderValue>? list)
-        && list.Any(item => item.Value.Equals("br", StringComparison.OrdinalIgnoreCase) && item.Quality is not 0);
+        && list.Any(item => item.Value.Equals(encoding, StringComparison.OrdinalIgnoreCase) && item.Quality is not 0);
 }

@@ -26,7 +26,7 @@ internal sealed class AssetStore
         ? $"{path}?v={asset.Version}"
         : throw new InvalidOperationException($"The dashboard has no file '{path}'.");
 
-    /// <summary>Compresses all files now, instead of at the first request.</summary>
+    /// <summary>Compresses all files with Brotli now. Few nodes need gzip, so its first request compresses a file.</summary>
     public void Compress()
     {
         foreach (Asset asset in All)
@@ -67,6 +67,7 @@ internal static class AssetFiles
 internal sealed class Asset
 {
     private readonly Lazy<byte[]?> _brotli;
+    private readonly Lazy<byte[]?> _gzip;
 
     public Asset(string path, byte[] content)
     {
@@ -82,7 +83,8 @@ internal sealed class Asset
             ".txt" => "text/plain; charset=utf-8",
             string other => throw new InvalidOperationException($"Static file '{path}': unknown file type '{other}'."),
         };
-        _brotli = new Lazy<byte[]?>(Compress);
+        _brotli = new Lazy<byte[]?>(() => Compress(static target => new BrotliStream(target, CompressionLevel.Optimal, leaveOpen: true)));
+        _gzip = new Lazy<byte[]?>(() => Compress(static target => new GZipStream(target, CompressionLevel.Optimal, leaveOpen: true)));
     }
 
     /// <summary>Path below the base address, without a leading slash.</summary>
@@ -100,7 +102,10 @@ internal sealed class Asset
     /// <summary>The content compressed with Brotli; null if that does not make it smaller.</summary>
     public byte[]? Brotli => _brotli.Value;
 
-    private byte[]? Compress()
+    /// <summary>The content compressed with gzip; null if that does not make it smaller.</summary>
+    public byte[]? Gzip => _gzip.Value;
+
+    private byte[]? Compress(Func<Stream, Stream> openCompressor)
     {
         if (ContentType is "image/png")
         {
@@ -108,9 +113,9 @@ internal sealed class Asset
         }
 
         using MemoryStream target = new();
-        using (BrotliStream brotli = new(target, CompressionLevel.Optimal, leaveOpen: true))
+        using (Stream compressor = openCompressor(target))
         {
-            brotli.Write(Content);
+            compressor.Write(Content);
         }
 
         return target.Length < Content.Length ? target.ToArray() : null;
