@@ -1,9 +1,11 @@
+using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Rest.Bodies;
 
+/// <summary>Responses are written by <see cref="StoredKeyConverter"/>, so a new member must be added there too.</summary>
 internal readonly struct StoredKeyBody(KeyValue kv, bool withValue)
 {
     public Utf8Text? Key => Utf8Text.Of(kv.Key.Memory);
@@ -21,6 +23,10 @@ internal readonly struct StoredKeyBody(KeyValue kv, bool withValue)
     public long Version => kv.Version;
 
     public string? Lease => kv.Lease == 0 ? null : QueueKey.Hex(kv.Lease);
+
+    public ByteString GetKeyBytes() => kv.Key;
+
+    public ByteString? GetValueBytes() => withValue ? kv.Value : null;
 }
 
 internal readonly struct WrittenKeyBody(byte[] key, long revision, long lease, long ttlSeconds)

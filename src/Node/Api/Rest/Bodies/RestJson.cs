@@ -50,17 +50,32 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 [JsonSerializable(typeof(ChangedPasswordBody))]
 internal sealed partial class RestJson : JsonSerializerContext
 {
-    // HTML characters need no escaping, because browsers do not treat a response as a page.
-    private static readonly RestJson Readable = new(new JsonSerializerOptions
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-    });
+    private static readonly RestJson Readable = new(CreateOptions());
+    private static readonly RestJson Converted = new(CreateOptions(new StoredKeyConverter()));
 
     public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Readable.Options.GetTypeInfo(typeof(T));
 
-    public static void Write<T>(Utf8JsonWriter json, T body) => JsonSerializer.Serialize(json, body, Of<T>());
+    /// <summary>Writes the same text as <see cref="Of{T}"/> in less time, but does not describe the members of every type.</summary>
+    public static JsonTypeInfo<T> ForResponse<T>() => (JsonTypeInfo<T>)Converted.Options.GetTypeInfo(typeof(T));
+
+    public static void Write<T>(Utf8JsonWriter json, T body) => JsonSerializer.Serialize(json, body, ForResponse<T>());
+
+    private static JsonSerializerOptions CreateOptions(JsonConverter? converter = null)
+    {
+        // HTML characters need no escaping, because browsers do not treat a response as a page.
+        var options = new JsonSerializerOptions
+        {
+            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+            PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+            DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        };
+        if (converter is not null)
+        {
+            options.Converters.Add(converter);
+        }
+
+        return options;
+    }
 }
 
 /// <summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using WebEtcd.Node.Memory;
+using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Api.Rest.Http;
 
@@ -8,36 +9,51 @@ namespace WebEtcd.Node.Api.Rest.Http;
 /// Sends a response with many keys in pieces, as fast as its client reads them. Its text is never in memory as a whole: escaped values
 /// can be six times as long as the stored ones. Not thread-safe.
 /// </summary>
-internal sealed class JsonPieces(HttpContext http, int status, string? contentType) : PipeWriter
+internal sealed class JsonPieces(HttpContext http, int status, string? contentType) : PipeWriter, IDisposable
 {
     /// <summary>A shorter response is sent at once, with its length.</summary>
     public const int PieceBytes = 256 * 1024;
 
     private readonly HttpContext _http = http;
-    private readonly ArrayBufferWriter<byte> _piece = new();
+    private byte[] _piece = [];
+    private int _writtenBytes;
     private int _flushedBytes;
     private bool _hasStarted;
 
     public override bool CanGetUnflushedBytes => true;
 
-    public override long UnflushedBytes => _piece.WrittenCount - _flushedBytes;
+    public override long UnflushedBytes => _writtenBytes - _flushedBytes;
 
-    public override Memory<byte> GetMemory(int sizeHint = 0) => _piece.GetMemory(sizeHint);
+    private ReadOnlyMemory<byte> Written => _piece.AsMemory(0, _writtenBytes);
 
-    public override Span<byte> GetSpan(int sizeHint = 0) => _piece.GetSpan(sizeHint);
+    public override Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        int neededBytes = checked(_writtenBytes + Math.Max(sizeHint, 1));
+        if (neededBytes > _piece.Length)
+        {
+            // The pool rounds up to a power of two.
+            byte[] larger = BufferPool.OfProcess.Rent(neededBytes);
+            Written.CopyTo(larger);
+            ReplacePiece(larger);
+        }
 
-    public override void Advance(int bytes) => _piece.Advance(bytes);
+        return _piece.AsMemory(_writtenBytes);
+    }
+
+    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public override void Advance(int bytes) => _writtenBytes += bytes;
 
     /// <summary>Sends the piece if it is full.</summary>
     /// <exception cref="OperationCanceledException">The client has closed the connection.</exception>
     public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
-        if (_piece.WrittenCount >= PieceBytes)
+        if (_writtenBytes >= PieceBytes)
         {
             await SendPieceAsync();
         }
 
-        _flushedBytes = _piece.WrittenCount;
+        _flushedBytes = _writtenBytes;
         return default;
     }
 
@@ -48,14 +64,27 @@ internal sealed class JsonPieces(HttpContext http, int status, string? contentTy
     /// <summary>Sends the rest of the response.</summary>
     public async Task EndAsync()
     {
-        _piece.Write("\n"u8);
+        this.Write("\n"u8);
         if (_hasStarted)
         {
             await SendPieceAsync();
             return;
         }
 
-        await JsonResponse.SendAsync(_http, status, _piece.WrittenMemory, contentType);
+        await JsonResponse.SendAsync(_http, status, Written, contentType);
+    }
+
+    /// <summary>Call it only after the last write has ended. The connection copies what it is given.</summary>
+    public void Dispose() => ReplacePiece([]);
+
+    private void ReplacePiece(byte[] piece)
+    {
+        if (_piece.Length > 0)
+        {
+            BufferPool.OfProcess.Return(_piece);
+        }
+
+        _piece = piece;
     }
 
     private async ValueTask SendPieceAsync()
@@ -71,12 +100,12 @@ internal sealed class JsonPieces(HttpContext http, int status, string? contentTy
         }
 
         if (!HttpMethods.IsHead(_http.Request.Method)
-            && (await response.BodyWriter.WriteAsync(_piece.WrittenMemory, _http.RequestAborted)).IsCompleted)
+            && (await response.BodyWriter.WriteAsync(Written, _http.RequestAborted)).IsCompleted)
         {
             throw new OperationCanceledException("the client has closed the connection");
         }
 
         HttpBuffers.MarkProgress(_http);
-        _piece.ResetWrittenCount();
+        _writtenBytes = 0;
     }
 }

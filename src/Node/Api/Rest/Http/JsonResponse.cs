@@ -24,8 +24,8 @@ internal static class JsonResponse
     /// <exception cref="OperationCanceledException">The client has closed the connection.</exception>
     public static async Task WriteAsync<T>(HttpContext http, T body, int status = StatusCodes.Status200OK, string? contentType = null)
     {
-        JsonPieces output = new(http, status, contentType);
-        await JsonSerializer.SerializeAsync(output, body, RestJson.Of<T>(), CancellationToken.None);
+        using JsonPieces output = new(http, status, contentType);
+        await JsonSerializer.SerializeAsync(output, body, RestJson.ForResponse<T>(), CancellationToken.None);
         await output.EndAsync();
     }
 
