@@ -3,12 +3,17 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>
-/// The state of the cluster for one circuit, shared by the page and the frame around it. Calls <see cref="Changed"/> at most four times a second, and only when
-/// <see cref="PageUpdateThrottle"/> lets this circuit update. A hidden tab is updated every ten seconds.
+/// The state of the cluster for one circuit, shared by the page and the frame around it. Calls <see cref="Changed"/> as soon as a view arrives
+/// and <see cref="PageUpdateThrottle"/> lets this circuit update. A hidden tab is updated every ten seconds.
 /// </summary>
 internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, PageUpdateThrottle throttle) : IAsyncDisposable
 {
-    private static readonly TimeSpan UpdateInterval = TimeSpan.FromMilliseconds(250);
+    // Views arrive up to four times a second. With the same interval here, one late update would delay all that follow.
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(200);
+
+    // With MinInterval a little over a second, so that the view of each second comes first and causes the only update.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMilliseconds(900);
+
     private static readonly TimeSpan HiddenInterval = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -17,17 +22,19 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
     private Task? _runTask;
     private ClusterView? _latestView;
     private long _receivedEvents;
-    private bool _hasChanged;
+    private TaskCompletionSource _hasChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task _rest = Task.CompletedTask;
+    private long _shownRevision;
     private volatile bool _isHidden;
     private long _notifiedAt = time.GetTimestamp();
 
-    /// <summary>Called on a thread of the pool after <see cref="View"/> changed, and once a second without a change.</summary>
+    /// <summary>Called on a thread of the pool after <see cref="View"/> changed, and about once a second without a change.</summary>
     public event Func<Task>? Changed;
 
     /// <summary>Like <see cref="Changed"/>, but at the full rate in a hidden tab too.</summary>
     public event Func<Task>? ChangedEvenIfHidden;
 
-    /// <summary>Whether the browser's tab is hidden. A tab that is shown again is updated at the next tick.</summary>
+    /// <summary>Whether the browser's tab is hidden. A tab that is shown again is updated at its next turn.</summary>
     public bool IsHidden
     {
         get => _isHidden;
@@ -36,12 +43,15 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
             lock (_lock)
             {
                 _isHidden = value;
-                _hasChanged = true;
+                _hasChanged.TrySetResult();
             }
         }
     }
 
     public ClusterView View => _latestView ?? observer.Current;
+
+    /// <summary>Whether clients leave CPU time for pages.</summary>
+    public bool HasSpareTime => throttle.Load.IsLow;
 
     public DateTimeOffset Now => time.GetUtcNow();
 
@@ -69,6 +79,8 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
             {
                 ClusterSubscription subscription = observer.Subscribe();
                 _latestView = subscription.Initial;
+                _shownRevision = ClientLoad.RevisionOf(subscription.Initial);
+                throttle.Load.Observe(subscription.Initial);
                 CountEvents(subscription.Initial.RecentEvents);
                 _runTask = Task.Run(() => RunAsync(subscription));
             }
@@ -105,34 +117,41 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
     {
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(_cancellation.Token))
         {
+            throttle.Load.Observe(change.View);
             lock (_lock)
             {
                 _latestView = change.View;
                 CountEvents(change.Events);
                 _receivedEvents += change.Skipped;
-                _hasChanged = true;
+                _hasChanged.TrySetResult();
             }
         }
     }
 
     private async Task UpdateAsync()
     {
-        using PeriodicTimer timer = new(UpdateInterval, time);
-        int ticksWithoutUpdate = 0;
-        while (await timer.WaitForNextTickAsync(_cancellation.Token))
+        // The components of the page subscribe one after the other.
+        _rest = Task.Delay(MinInterval, time, _cancellation.Token);
+        while (true)
         {
+            await _rest;
+
             // Ages such as "3 s ago" change even when nothing happens.
-            ticksWithoutUpdate++;
-            if (TakeHasChanged() || ticksWithoutUpdate >= 4)
-            {
-                ticksWithoutUpdate = 0;
-                await throttle.TakeAsync(NotifyAsync, _cancellation.Token);
-            }
+            await _hasChanged.Task.WaitAsync(MaxWait, time, _cancellation.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await throttle.TakeAsync(NotifyAsync, _shownRevision, _cancellation.Token);
         }
     }
 
     private async Task NotifyAsync()
     {
+        lock (_lock)
+        {
+            // This update also shows the views that arrived while it waited for its turn.
+            _hasChanged = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _shownRevision = ClientLoad.RevisionOf(View);
+        }
+
+        _rest = Task.Delay(MinInterval, time, _cancellation.Token);
         Func<Task>? listeners = ChangedEvenIfHidden;
         if (!IsHidden || time.GetElapsedTime(_notifiedAt) >= HiddenInterval)
         {
@@ -143,16 +162,6 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
         foreach (Func<Task> listener in listeners?.GetInvocationList().Cast<Func<Task>>() ?? [])
         {
             await listener();
-        }
-    }
-
-    private bool TakeHasChanged()
-    {
-        lock (_lock)
-        {
-            bool hasChanged = _hasChanged;
-            _hasChanged = false;
-            return hasChanged;
         }
     }
 

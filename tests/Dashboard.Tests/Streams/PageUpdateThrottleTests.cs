@@ -14,7 +14,7 @@ public sealed class PageUpdateThrottleTests : IDisposable
         int atOnce = 0;
         int most = 0;
         int done = 0;
-        Task[] pages = [.. Enumerable.Range(0, 50).Select(_ => Task.Run(() => _turns.TakeAsync(Update, TestContext.Current.CancellationToken)))];
+        Task[] pages = [.. Enumerable.Range(0, 50).Select(_ => Task.Run(() => _turns.TakeAsync(Update, 0, TestContext.Current.CancellationToken)))];
         await Task.WhenAll(pages).WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
         Assert.Equal((1, 50), (most, done));
 
@@ -32,8 +32,8 @@ public sealed class PageUpdateThrottleTests : IDisposable
     public async Task A_page_that_waits_for_a_service_does_not_block_others()
     {
         TaskCompletionSource answer = new();
-        Task waiting = _turns.TakeAsync(() => answer.Task, TestContext.Current.CancellationToken);
-        await _turns.TakeAsync(() => Task.CompletedTask, TestContext.Current.CancellationToken)
+        Task waiting = _turns.TakeAsync(() => answer.Task, 0, TestContext.Current.CancellationToken);
+        await _turns.TakeAsync(() => Task.CompletedTask, 0, TestContext.Current.CancellationToken)
             .WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
         Assert.False(waiting.IsCompleted);
         answer.SetResult();
@@ -43,8 +43,8 @@ public sealed class PageUpdateThrottleTests : IDisposable
     [Fact]
     public async Task After_a_failed_update_the_next_page_is_updated()
     {
-        await Assert.ThrowsAsync<InvalidOperationException>(() => _turns.TakeAsync(() => throw new InvalidOperationException("a page"), TestContext.Current.CancellationToken));
-        await _turns.TakeAsync(() => Task.CompletedTask, TestContext.Current.CancellationToken)
+        await Assert.ThrowsAsync<InvalidOperationException>(() => _turns.TakeAsync(() => throw new InvalidOperationException("a page"), 0, TestContext.Current.CancellationToken));
+        await _turns.TakeAsync(() => Task.CompletedTask, 0, TestContext.Current.CancellationToken)
             .WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
     }
 
@@ -53,7 +53,7 @@ public sealed class PageUpdateThrottleTests : IDisposable
     {
         using CancellationTokenSource gone = new();
         await gone.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _turns.TakeAsync(() => Task.CompletedTask, gone.Token));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _turns.TakeAsync(() => Task.CompletedTask, 0, gone.Token));
     }
 
     public void Dispose() => _turns.Dispose();

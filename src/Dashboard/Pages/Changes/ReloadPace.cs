@@ -13,7 +13,9 @@ internal static class ReloadPace
 
     /// <param name="duration">How long the last read took.</param>
     /// <param name="newRows">The rows that it added.</param>
-    public static TimeSpan PauseAfter(TimeSpan duration, int newRows, bool hasFailed) => hasFailed
+    /// <param name="hasSpareTime">Whether clients leave CPU time for pages. Many rows are then no reason to wait.</param>
+    public static TimeSpan PauseAfter(TimeSpan duration, int newRows, bool hasFailed, bool hasSpareTime) => hasFailed
         ? MaxPause
-        : TimeSpan.FromTicks(Math.Clamp(duration.Ticks * PausePerWork, newRows > MaxCalmRows ? PauseInFlood.Ticks : 0, MaxPause.Ticks));
+        : TimeSpan.FromTicks(Math.Clamp(
+            duration.Ticks * PausePerWork, newRows > MaxCalmRows && !hasSpareTime ? PauseInFlood.Ticks : 0, MaxPause.Ticks));
 }

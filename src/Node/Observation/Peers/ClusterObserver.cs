@@ -11,8 +11,8 @@ using WebEtcd.StateMachine.Membership;
 namespace WebEtcd.Node.Observation.Peers;
 
 /// <summary>
-/// Sends changes of the cluster to subscribers: metrics once a second, and events and new views of other members within a quarter of a second. Without
-/// subscribers, its timer ticks only once a second.
+/// Sends changes of the cluster to subscribers: metrics once a second, and events, a new revision and new views of other members within a
+/// quarter of a second. Without subscribers, its timer ticks only once a second.
 /// </summary>
 internal sealed class ClusterObserver(ClusterViews views, EventRing ownEvents, EventLedger ledger, PeerViews peerViews, MonotonicClock clock) : BackgroundService, IClusterObserver
 {
@@ -30,6 +30,7 @@ internal sealed class ClusterObserver(ClusterViews views, EventRing ownEvents, E
     private long _lastOwnSequence;
     private long _publishedCount;
     private long _publishedPeersVersion;
+    private long _publishedRevision;
     private PeriodicTimer? _timer;
 
     /// <summary>Whether there are subscribers. While there are, this member requests the views of other members more often.</summary>
@@ -69,6 +70,32 @@ internal sealed class ClusterObserver(ClusterViews views, EventRing ownEvents, E
         }
     }
 
+    /// <summary>Handles a tick of the timer. Returns whether it has published a view.</summary>
+    internal bool PublishIfDue(int tick)
+    {
+        lock (_gate)
+        {
+            bool isWatched = _subscribers.Count > 0;
+            bool hasChanges = ownEvents.LastSequence > _lastOwnSequence || ledger.Count > _publishedCount || (isWatched && peerViews.Version > _publishedPeersVersion);
+            long revision = views.Revision;
+            if (isWatched && revision != _publishedRevision)
+            {
+                _publishedRevision = revision;
+                views.RefreshOwnView();
+                hasChanges = true;
+            }
+
+            bool isDue = !isWatched || tick % TicksPerSample == 0 || hasChanges;
+            if (isDue)
+            {
+                PublishLocked();
+            }
+
+            _timer?.Period = isWatched ? Interval : SampleInterval;
+            return isDue;
+        }
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(Interval, clock.Time);
@@ -81,17 +108,7 @@ internal sealed class ClusterObserver(ClusterViews views, EventRing ownEvents, E
         {
             for (int tick = 0; await timer.WaitForNextTickAsync(stoppingToken); tick++)
             {
-                lock (_gate)
-                {
-                    bool isWatched = _subscribers.Count > 0;
-                    bool hasChanges = ownEvents.LastSequence > _lastOwnSequence || ledger.Count > _publishedCount || (isWatched && peerViews.Version > _publishedPeersVersion);
-                    if (!isWatched || tick % TicksPerSample == 0 || hasChanges)
-                    {
-                        PublishLocked();
-                    }
-
-                    timer.Period = isWatched ? Interval : SampleInterval;
-                }
+                PublishIfDue(tick);
             }
         }
         finally
@@ -184,6 +201,12 @@ internal sealed class ClusterViews(
     private static readonly TimeSpan MaxOwnViewAge = TimeSpan.FromMilliseconds(100);
 
     private readonly LagMeter _lags = new();
+
+    /// <summary>The current revision of this member's store.</summary>
+    public long Revision => stateMachine.Kv.CurrentRevision;
+
+    /// <summary>Lets the next view have the current revision, even if this member was sampled a moment ago.</summary>
+    public void RefreshOwnView() => ownView.View(TimeSpan.Zero);
 
     public ClusterView Build() => _lags.AddTo(Collect(), TimeSpan.FromMilliseconds(clock.NowMs));
 

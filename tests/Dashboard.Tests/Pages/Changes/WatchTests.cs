@@ -161,12 +161,13 @@ public sealed class WatchTests : IAsyncDisposable
         Assert.Contains(words, Open(address).Find(".notice").TextContent, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(1, 1, false, 10)]
-    [InlineData(1, 50, false, 1000)]
-    [InlineData(5000, 1, false, 2000)]
-    [InlineData(1, 0, true, 2000)]
-    public void Slow_reads_floods_and_errors_delay_the_next_read(int durationMs, int newRows, bool hasFailed, int pauseMs) =>
-        Assert.Equal(TimeSpan.FromMilliseconds(pauseMs), ReloadPace.PauseAfter(TimeSpan.FromMilliseconds(durationMs), newRows, hasFailed));
+    [InlineData(1, 1, false, false, 10)]
+    [InlineData(1, 50, false, false, 1000)]
+    [InlineData(1, 50, false, true, 10)]
+    [InlineData(5000, 1, false, true, 2000)]
+    [InlineData(1, 0, true, true, 2000)]
+    public void Slow_reads_floods_and_errors_delay_the_next_read(int durationMs, int newRows, bool hasFailed, bool hasSpareTime, int pauseMs) =>
+        Assert.Equal(TimeSpan.FromMilliseconds(pauseMs), ReloadPace.PauseAfter(TimeSpan.FromMilliseconds(durationMs), newRows, hasFailed, hasSpareTime));
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
