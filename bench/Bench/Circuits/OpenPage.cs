@@ -46,6 +46,9 @@ internal sealed class OpenPage : IAsyncDisposable
     /// <summary>Received bytes after decompression.</summary>
     public long Bytes => _socket.BytesRead;
 
+    /// <summary>Called with each message that has a render batch, on the thread that reads the connection.</summary>
+    public Action<ReadOnlySpan<byte>>? BatchReceived { get; set; }
+
     /// <summary>The reason why the page is no longer live; null while the page is live.</summary>
     public string? Problem { get; private set; }
 
@@ -181,7 +184,12 @@ internal sealed class OpenPage : IAsyncDisposable
                 case HubMessageType.Invocation:
                     reader.Skip();
                     reader.Skip();
+                    long batches = Batches;
                     OnCall(reader, responses);
+                    if (Batches > batches)
+                    {
+                        BatchReceived?.Invoke(message);
+                    }
                     break;
                 case HubMessageType.Completion:
                     OnCompletion(reader);

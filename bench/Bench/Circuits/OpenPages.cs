@@ -11,18 +11,25 @@ internal sealed class OpenPages : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly HttpClient _http;
     private readonly bool _compressed;
-    private readonly string? _onlyRoute;
+    private readonly IReadOnlyList<string> _addresses;
     private Task _pinging = Task.CompletedTask;
 
-    private OpenPages(HttpClient http, string? onlyRoute, bool compressed) => (_http, _onlyRoute, _compressed) = (http, onlyRoute, compressed);
+    private OpenPages(HttpClient http, IReadOnlyList<string> addresses, bool compressed) => (_http, _addresses, _compressed) = (http, addresses, compressed);
 
     public int Count => _pages.Count;
 
+    public IReadOnlyList<OpenPage> All => _pages;
+
     /// <summary>Opens the dashboards one after the other, and waits until each dashboard is live.</summary>
     /// <exception cref="IOException">A dashboard does not become live.</exception>
-    public static async Task<OpenPages> OpenAsync(HttpClient http, int count, string? onlyRoute, bool compressed)
+    public static Task<OpenPages> OpenAsync(HttpClient http, int count, string? onlyRoute, bool compressed) =>
+        OpenAsync(http, count, [.. PageRoutes.All.Select((_, number) => PageRoutes.AddressFor(number, onlyRoute))], compressed);
+
+    /// <summary>Opens dashboards that show these addresses in turn.</summary>
+    /// <exception cref="IOException">A dashboard does not become live.</exception>
+    public static async Task<OpenPages> OpenAsync(HttpClient http, int count, string[] addresses, bool compressed)
     {
-        var pages = new OpenPages(http, onlyRoute, compressed);
+        var pages = new OpenPages(http, addresses, compressed);
         pages._pinging = pages.KeepAliveAsync();
         await pages.OpenMoreAsync(count);
         return pages;
@@ -33,7 +40,7 @@ internal sealed class OpenPages : IAsyncDisposable
     {
         while (_pages.Count < count)
         {
-            OpenPage page = await OpenPage.OpenAsync(_http, PageRoutes.AddressFor(_pages.Count, _onlyRoute), _compressed);
+            OpenPage page = await OpenPage.OpenAsync(_http, _addresses[_pages.Count % _addresses.Count], _compressed);
             lock (_pages)
             {
                 _pages.Add(page);

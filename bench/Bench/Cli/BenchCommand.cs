@@ -19,10 +19,11 @@ internal static class BenchCommand
         webetcd-bench compare [flags]      etcd and WebEtcd side by side
         webetcd-bench slow-disks [flags]   three members with slow and hanging syncs, for both
         webetcd-bench growth [flags]       the cost of more keys, for both
+        webetcd-bench read-growth [flags]  the cost of more keys for each reading REST route and each main page
         webetcd-bench large-store [flags]  lists, backups, restarts and compactions with many gigabytes, for both
         webetcd-bench kubernetes [flags]   how many nodes of a Kubernetes cluster both carry
         webetcd-bench browse [flags]       the dashboard's key browser with very many keys
-        webetcd-bench dashboards [flags]   the cost of open dashboards: slower puts, and memory
+        webetcd-bench dashboards [flags]   the cost of open dashboards: slower puts, memory, and how late a change appears
         webetcd-bench take-overs [flags]   WebEtcd clusters that follow etcd and take over from it under load
         webetcd-bench backup [flags]       the cost of a continuous backup: slower puts
         webetcd-bench verification [flags] the cost of a pass over the disk: slower puts
@@ -44,6 +45,7 @@ internal static class BenchCommand
                 "compare" => RunAsync(new Flags(rest, "quick"), CompareOptions.Parse, CompareCommand.RunAsync),
                 "slow-disks" => RunAsync(new Flags(rest), SlowDisksOptions.Parse, SlowDisksCommand.RunAsync),
                 "growth" => RunAsync(new Flags(rest), GrowthOptions.Parse, GrowthCommand.RunAsync),
+                "read-growth" => RunAsync(new Flags(rest), ReadGrowthCommand.Parse, command => command.RunAsync()),
                 "large-store" => RunAsync(new Flags(rest, "no-copies"), LargeStoreOptions.Parse, LargeStoreCommand.RunAsync),
                 "kubernetes" => RunAsync(new Flags(rest), KubernetesOptions.Parse, KubernetesCommand.RunAsync),
                 "browse" => RunAsync(new Flags(rest, "no-load"), BrowseOptions.Parse, BrowseCommand.RunAsync),

@@ -72,7 +72,7 @@ internal sealed record CompareOptions
     /// <summary>Number of keys in the rows about start-up, memory, scattered lists, compaction and a follower that returns.</summary>
     public int Keys { get; init; }
 
-    /// <summary>Number of watchers in the fan-out row.</summary>
+    /// <summary>Number of watchers in the fan-out row, and of streams in the row about those of the REST API.</summary>
     public int Watchers { get; init; }
 
     /// <summary>Number of leases in the rows about leases.</summary>
@@ -105,6 +105,10 @@ internal sealed record CompareOptions
     /// <summary>The executable of <c>--webetcd</c>, or the Release build in the repository of this program.</summary>
     /// <exception cref="UsageException">There is no such file.</exception>
     public static ServerCommand WebEtcdOf(Flags flags) => new("WebEtcd", ExistingFile("webetcd", flags.Text("webetcd") ?? FindReleaseBuild()));
+
+    /// <summary>The executable of <c>--baseline</c>, another build of WebEtcd; null without that flag.</summary>
+    /// <exception cref="UsageException">There is no such file.</exception>
+    public static ServerCommand? BaselineOf(Flags flags) => flags.Text("baseline") is { } path ? new("baseline", ExistingFile("baseline", path)) : null;
 
     /// <summary>The systems that <c>--system</c> names; both unless it is given.</summary>
     public static IReadOnlyList<ServerCommand> SystemsOf(Flags flags) => flags.Text("system") switch

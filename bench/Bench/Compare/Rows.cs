@@ -53,6 +53,7 @@ internal static class Rows
         .. TracingRows.All(),
         .. CostRows.All(options),
         .. CallCostRows.All(),
+        .. RestRows.All(options),
         .. ScenarioRows.All(options),
     ];
 

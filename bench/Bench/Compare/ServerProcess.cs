@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using WebEtcd.Bench.Cli;
 using WebEtcd.Bench.Disks;
+using WebEtcd.Bench.Measuring;
 using WebEtcd.Bench.Sockets;
 
 namespace WebEtcd.Bench.Compare;
@@ -70,14 +71,7 @@ internal sealed class ServerProcess : IDisposable
     }
 
     /// <summary>CPU time of the process, in seconds.</summary>
-    public double CpuSeconds
-    {
-        get
-        {
-            _process.Refresh();
-            return _process.TotalProcessorTime.TotalSeconds;
-        }
-    }
+    public double CpuSeconds => CpuClock.SecondsOf(_process);
 
     /// <summary>Starts a single-node server and waits until <c>/health</c> succeeds.</summary>
     /// <exception cref="IOException">The process ended or is not healthy in time; the message has its last output.</exception>
@@ -120,6 +114,25 @@ internal sealed class ServerProcess : IDisposable
         }
         StartupTime = _sinceStart.Elapsed;
     }
+
+    /// <summary>Waits for the end of the work that follows a start, but at most for ten seconds.</summary>
+    public async Task WaitUntilIdleAsync()
+    {
+        const double MaxIdleCores = 0.05;
+        var interval = TimeSpan.FromMilliseconds(500);
+        for (int i = 0; i < 20; i++)
+        {
+            double before = CpuSeconds;
+            await Task.Delay(interval);
+            if (CpuSeconds - before < MaxIdleCores * interval.TotalSeconds)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>Creates a client for a server without TLS.</summary>
+    public HttpClient CreateHttpClient() => new() { BaseAddress = _http.BaseAddress, Timeout = TimeSpan.FromMinutes(1) };
 
     /// <summary>Whether the member reports that it is the leader.</summary>
     public async Task<bool> IsLeaderAsync()

@@ -16,13 +16,25 @@ internal static class DashboardsCommand
         {
             Console.WriteLine($"{options.Pages} dashboards ({options.Route ?? "all pages in turn"}{(options.Compressed ? "" : ", without compression")}); {Environment.ProcessorCount} cores shared with the client.");
             long errors = 0;
-            if (options.MeasuresSpeed)
+            if (options.Parts.Contains("speed"))
             {
                 errors += await SpeedPart.RunAsync(options, Path.Combine(directory, "speed"));
             }
-            if (options.MeasuresMemory)
+            if (options.Parts.Contains("memory"))
             {
                 await MemoryPart.RunAsync(options, Path.Combine(directory, "memory"));
+            }
+            if (options.Parts.Contains("lateness"))
+            {
+                await LatenessPart.RunAsync(options);
+            }
+            if (options.Parts.Contains("idle"))
+            {
+                errors += await BuildsPart.RunIdleAsync(options);
+            }
+            if (options.Parts.Contains("clients"))
+            {
+                errors += await BuildsPart.RunClientsAsync(options);
             }
             return errors == 0 ? 0 : 1;
         }
@@ -36,7 +48,14 @@ internal static class DashboardsCommand
 /// <summary>The flags of <c>dashboards</c>.</summary>
 internal sealed record DashboardsOptions
 {
+    private static readonly string[] AllParts = ["speed", "memory", "lateness", "idle", "clients"];
+
     public required ServerCommand WebEtcd { get; init; }
+
+    /// <summary>Another build, which the parts lateness, idle and clients measure too; null for none.</summary>
+    public required ServerCommand? Baseline { get; init; }
+
+    public IReadOnlyList<ServerCommand> Builds => Baseline is null ? [WebEtcd] : [Baseline, WebEtcd];
 
     public required string Directory { get; init; }
 
@@ -48,9 +67,10 @@ internal sealed record DashboardsOptions
     /// <summary>Offers compression, as browsers do.</summary>
     public required bool Compressed { get; init; }
 
-    public required bool MeasuresSpeed { get; init; }
+    public required IReadOnlyList<string> Parts { get; init; }
 
-    public required bool MeasuresMemory { get; init; }
+    /// <summary>Puts a second while lateness is measured.</summary>
+    public required int LatenessPutRate { get; init; }
 
     /// <summary>Numbers of clients for the loads without a fixed rate.</summary>
     public required IReadOnlyList<int> Clients { get; init; }
@@ -86,12 +106,15 @@ internal sealed record DashboardsOptions
         return new DashboardsOptions
         {
             WebEtcd = CompareOptions.WebEtcdOf(flags),
+            Baseline = CompareOptions.BaselineOf(flags),
             Directory = flags.Text("directory") ?? Path.GetTempPath(),
             Pages = flags.Number("pages", 50, 1, 10_000),
             Route = RouteOf(flags.Text("route")),
             Compressed = !flags.Switch("no-compression"),
-            MeasuresSpeed = part is "all" or "speed",
-            MeasuresMemory = part is "all" or "memory" ? true : part == "speed" ? false : throw new UsageException($"--part is all, speed or memory, not '{part}'"),
+            Parts = part == "all" ? AllParts
+                : AllParts.Contains(part) ? [part]
+                : throw new UsageException($"--part is all or one of {string.Join(", ", AllParts)}, not '{part}'"),
+            LatenessPutRate = flags.Number("lateness-rate", 100, 1, 10_000),
             Clients = flags.Text("clients") is null ? [16, 256] : [.. flags.Text("clients")!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(ClientsOf)],
             PacedRate = flags.Quantity("paced", 2000),
             Rounds = flags.Number("rounds", quick ? 2 : 5, 1, 100),
