@@ -66,8 +66,8 @@ internal sealed class PageUpdateThrottle(TimeProvider time) : IDisposable
 /// <summary>The lengths of the pauses between updates of pages. Not thread-safe.</summary>
 internal sealed class PagePauses(PacingOptions pacing)
 {
-    /// <summary>A quarter of a core.</summary>
-    private const double SparePausePerWork = 3;
+    // A quarter of a core. Updates get a sixth, because compressing and sending one, after its turn, costs half as much again.
+    private const double SparePausePerWork = 5;
 
     // Shorter pauses are added up, because timers are not more precise.
     private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(4);
@@ -75,7 +75,7 @@ internal sealed class PagePauses(PacingOptions pacing)
     // Limits the part of a pause that exceeds the pause in spare time.
     private static readonly TimeSpan MaxBusyPause = TimeSpan.FromMilliseconds(100);
 
-    // An update that took longer than a third of this was suspended rather than working.
+    // An update that took longer than a fifth of this was suspended rather than working.
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private TimeSpan _pending;

@@ -13,7 +13,7 @@ public sealed class SpareTimeTests : IDisposable
     private const ulong Follower = 2;
 
     // After an update of 2 ms on two cores.
-    private const int ShortPauseMs = 6;
+    private const int ShortPauseMs = 10;
     private const int LongPauseMs = 78;
 
     private readonly ManualTimers _time = new();
@@ -150,18 +150,18 @@ public sealed class SpareTimeTests : IDisposable
     }
 
     [Theory]
-    [InlineData(2, 0.1, true, 0.3)]
-    [InlineData(2, 1.5, true, 4.5)]
+    [InlineData(2, 0.1, true, 0.5)]
+    [InlineData(2, 1.5, true, 7.5)]
     [InlineData(2, 1.5, false, 58.5)]
     [InlineData(2, 3, false, 100)]
-    [InlineData(2, 33, false, 100)]
-    [InlineData(2, 34, false, 102)]
-    [InlineData(2, 333, true, 999)]
+    [InlineData(2, 20, false, 100)]
+    [InlineData(2, 21, false, 105)]
+    [InlineData(2, 199, true, 995)]
     [InlineData(2, 60_000, true, 1000)]
-    [InlineData(16, 2, false, 8)]
-    [InlineData(16, 2, true, 6)]
+    [InlineData(10, 2, false, 14)]
+    [InlineData(10, 2, true, 10)]
     [InlineData(40, 2, true, 2)]
-    public void Spare_time_is_a_quarter_of_a_core_and_never_less_than_the_usual_part(int processors, double workMs, bool isSpare, double pauseMs)
+    public void In_spare_time_updates_take_a_sixth_of_the_time_and_never_less_than_usual(int processors, double workMs, bool isSpare, double pauseMs)
     {
         var pauses = new PagePauses(new PacingOptions(processors));
         double sum = Enumerable.Range(0, 1000).Sum(_ => Math.Floor(pauses.After(TimeSpan.FromMilliseconds(workMs), isSpare).TotalMilliseconds));
