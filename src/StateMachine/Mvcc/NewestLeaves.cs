@@ -5,12 +5,16 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// move between leaves while the lock is released, so it queues ranges of keys instead of leaves. Used by one thread.
 /// </summary>
 /// <param name="lastRevision">Later changes are not searched for, so leaves that have them need no order. Must be committed.</param>
-/// <param name="maxQueued">If this many ranges wait, further leaves are visited in key order. A range takes 24 bytes.</param>
-internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxQueued = 32_768)
+/// <param name="maxOrdered">
+/// After this many ranges, the leaves of the others are no longer put in order. A long search is faster in key order, and the
+/// queue stays small: 24 bytes for each inner node, and twice that for each range that was taken.
+/// </param>
+internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOrdered = 4096)
 {
     /// <summary>By the negated revision after which no key of the range was changed.</summary>
     private readonly PriorityQueue<IndexRange, long> _queued = new();
     private readonly Queue<IndexRange> _due = new();
+    private int _dueCount;
 
     /// <summary>Adds keys to visit. Ranges must not overlap.</summary>
     public void Add(IndexRange range)
@@ -59,29 +63,33 @@ internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxQu
             range = range with { End = next };
         }
 
-        int last = LastChildOf(parent, range);
-        byte[] begin = range.Begin;
-        for (int child = parent.ChildOf(begin); child <= last; child++)
+        // Each leaf is a cache miss. In a loop of their own, the processor waits for many at once.
+        (int first, int last) = (parent.ChildOf(range.Begin), LastChildOf(parent, range));
+        Span<long> revisions = stackalloc long[IndexNode.Capacity];
+        for (int child = first; child <= last; child++)
         {
-            long newest = NewestRevisionOf(parent, child);
-            bool isDue = newest >= revision;
-            while (child < last && (NewestRevisionOf(parent, child + 1) >= revision) == isDue)
+            revisions[child] = ((LeafNode)parent.Children[child]).NewestRevision;
+        }
+
+        long dueRevision = _dueCount < maxOrdered ? revision : firstRevision;
+        byte[] begin = range.Begin;
+        for (int child = first; child <= last; child++)
+        {
+            long newest = revisions[child];
+            bool isDue = newest >= dueRevision;
+            while (child < last && (revisions[child + 1] >= dueRevision) == isDue)
             {
-                newest = Math.Max(newest, NewestRevisionOf(parent, ++child));
+                newest = Math.Max(newest, revisions[++child]);
             }
 
             var part = new IndexRange(begin, child == last ? range.End : parent.Bounds[child]);
             begin = part.End!;
-            if (newest < firstRevision)
-            {
-                continue;
-            }
-
-            if (isDue || _queued.Count >= maxQueued)
+            if (isDue)
             {
                 _due.Enqueue(part);
+                _dueCount++;
             }
-            else
+            else if (newest >= firstRevision)
             {
                 _queued.Enqueue(part, -newest);
             }
@@ -109,8 +117,6 @@ internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxQu
         int child = range.End is { } end ? parent.ChildOf(end) : parent.Count - 1;
         return child > 0 && !range.EndsAfter(parent.Bounds[child - 1]) ? child - 1 : child;
     }
-
-    private static long NewestRevisionOf(InnerNode parent, int child) => ((LeafNode)parent.Children[child]).NewestRevision;
 }
 
 /// <summary>The keys from <paramref name="Begin"/> to before <paramref name="End"/>. A null end means no end.</summary>

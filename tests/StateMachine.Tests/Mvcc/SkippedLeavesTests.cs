@@ -40,14 +40,23 @@ public sealed class SkippedLeavesTests
         Assert.Equal(firstKeys.SelectMany(first => Enumerable.Range(first, 64)), Take(leaves, filled - 1).SelectMany(NumbersIn));
     }
 
+    [Fact]
+    public void A_long_search_takes_neighbours_together_and_still_skips_old_leaves()
+    {
+        var leaves = new NewestLeaves(Store, _machine.Revision, maxOrdered: 2);
+        leaves.Add(AllKeys);
+        IEnumerable<IndexRange> ranges = Take(leaves, _machine.Revision - 9);
+        Assert.Equal([1, 1, 8], ranges.Select(range => NumbersIn(range).Count() / IndexNode.Capacity));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
     [InlineData(1000)]
-    public void Each_key_is_visited_once_while_leaves_split_and_merge(int maxQueued)
+    public void Each_key_is_visited_once_while_leaves_split_and_merge(int maxOrdered)
     {
-        var random = new Random(maxQueued);
-        var leaves = new NewestLeaves(Store, _machine.Revision, maxQueued);
+        var random = new Random(maxOrdered);
+        var leaves = new NewestLeaves(Store, _machine.Revision, maxOrdered);
         leaves.Add(new IndexRange(Encoding.UTF8.GetBytes(KeyOf(10)), Encoding.UTF8.GetBytes(KeyOf(9000))));
         List<int> visited = [];
         foreach (IndexRange range in Take(leaves, firstRevision: 1))
