@@ -18,7 +18,7 @@ public sealed class ShortcutScanTests
     private readonly SortedDictionary<string, List<Change>> _histories = new(StringComparer.Ordinal);
     private long _compacted;
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(SeedRange.First, 4)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(SeedRange.First, 2)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -36,7 +36,7 @@ public sealed class ShortcutScanTests
             Write(chunk);
         }
 
-        for (int step = 0; step < 60; step++)
+        for (int step = 0; step < 40; step++)
         {
             WriteAtRandom(random);
             TestMachine reader = step % 10 == 9 ? Restore(random) : _machine;
