@@ -6,6 +6,7 @@
   const patience = 800;
   const settleMs = 150;
   const longestSearchMs = 10_000;
+  const noRow = "No row is chosen. Click a row or press an arrow key, then try again.";
   let intents = 0;
 
   // The table that has the focus, or had it when it was removed: a folder that is opened with the keyboard replaces the table, and the new one continues.
@@ -49,6 +50,13 @@
 
   const tables = () => [...document.querySelectorAll(".keytable__box")];
 
+  document.addEventListener("click", ({ target }) => {
+    const panel = target.closest?.("[data-deletes]")?.closest(".panel");
+    if (panel) {
+      tables().forEach((table) => table.webetcdDeletes?.(panel.dataset.loadedKey));
+    }
+  }, true);
+
   let pointedAt = -Infinity;
   window.addEventListener("pointerdown", () => { pointedAt = performance.now(); }, true);
 
@@ -83,10 +91,17 @@
     const headHeight = () => box.querySelector("thead")?.offsetHeight || 0;
     const room = () => Math.ceil((box.clientHeight - headHeight()) / height);
     // Measure only while all gaps have their heights. Otherwise the browser computes the layout without them, and changes the scroll position.
-    let height = box.querySelector("tr[data-row]")?.offsetHeight || 28;
+    let height = box.querySelector("tr[data-row]")?.offsetHeight || 32;
     let looking = null;
     let start = number("start");
+    // The current row is known by its key, because other clients move rows. The key is null until the row with the index `active` is entered.
     let active = start;
+    let activeKey = null;
+    // The current row was deleted, and no other row takes its place until the user chooses one.
+    // The table of a folder that was emptied and filled again starts so.
+    let isGone = held?.isConnected === false && held.dataset.prefix === box.dataset.prefix;
+    // The key whose deletion the user has confirmed. The next row does take its place.
+    let deletedKey = null;
     let settling = 0;
     let typed = "";
     let typedAt = 0;
@@ -120,16 +135,47 @@
     // One request at a time. The next one has the new scroll position.
     const look = () => (looking ??= bring().catch(() => { /* The connection is lost; start.js says so. */ }).finally(() => { looking = null; }));
 
+    // Null while that row is not in the page.
+    function activeRow() {
+      const selector = activeKey === null
+        ? `tr[data-row="${Math.min(active, number("total") - 1)}"]`
+        : `tr[data-key="${CSS.escape(activeKey)}"]`;
+      return isGone ? null : box.querySelector(selector);
+    }
+
+    function choose(index, key = null) {
+      [active, activeKey, isGone] = [index, key, false];
+      deletedKey = key === deletedKey ? key : null;
+      if (webetcdMessages.shown() === noRow) {
+        webetcdMessages.say("");
+      }
+    }
+
+    const chooseRow = (row) => choose(Number(row.dataset.row), row.dataset.key);
+
+    // Follows the current row after the node has changed the rows. While the focus is outside the table, it is that of the open key.
+    function track() {
+      const open = held === box ? null : box.querySelector(".entry[aria-current]")?.closest("tr");
+      const row = activeKey === null ? null : activeRow();
+      const place = Math.min(active, number("total") - 1);
+      if (open) {
+        chooseRow(open);
+      } else if (row) {
+        active = Number(row.dataset.row);
+      } else if (activeKey !== null && place >= number("first") && place < number("end")) {
+        isGone = activeKey !== deletedKey;
+        activeKey = null;
+      }
+    }
+
     // Moves the focus to the active row when it is in the page. Until then the table has the focus.
     function enter() {
-      active = Math.min(active, number("total") - 1);
-      const link = box.querySelector(`tr[data-row="${active}"] .entry`);
+      const link = activeRow()?.querySelector(".entry");
       link?.focus({ preventScroll: true });
       return Boolean(link);
     }
 
-    function go(row) {
-      active = Math.max(0, Math.min(row, number("total") - 1));
+    function reveal() {
       const top = active * height;
       const inSight = box.clientHeight - headHeight();
       if (top < box.scrollTop) {
@@ -137,6 +183,12 @@
       } else if (top + height > box.scrollTop + inSight) {
         box.scrollTop = top + height - inSight;
       }
+    }
+
+    function go(row) {
+      const index = Math.max(0, Math.min(row, number("total") - 1));
+      choose(index, box.querySelector(`tr[data-row="${index}"]`)?.dataset.key);
+      reveal();
       if (!enter()) {
         box.focus({ preventScroll: true });
         look();
@@ -153,8 +205,8 @@
     }
 
     function openActive() {
-      const row = box.querySelector(`tr[data-row="${active}"]`);
-      if (!row && box.isConnected) {
+      const row = activeRow();
+      if (!row && !isGone && box.isConnected) {
         follow();
       } else if (row && !row.querySelector(".entry--folder")) {
         page.invokeMethodAsync("Open", row.dataset.key).catch(() => { /* The table was replaced. */ });
@@ -203,6 +255,8 @@
     }
 
     box.addEventListener("click", (event) => {
+      // The field of a row stops its own clicks, and so keeps the focus.
+      event.target.closest("tr[data-row]")?.querySelector(".entry").focus({ preventScroll: true });
       if (event.target.closest(".entry--folder") && !event.ctrlKey && !event.metaKey && !event.shiftKey) {
         awaitFolder();
       }
@@ -211,7 +265,7 @@
     const moves = {
       F2: (link, event) => act(link, event.shiftKey ? "Rename" : "Edit"),
       Delete: (link) => act(link, "Delete"),
-      ArrowDown: () => go(active + 1),
+      ArrowDown: () => go(isGone ? active : active + 1),
       ArrowUp: () => go(active - 1),
       PageDown: () => go(active + room() - 1),
       PageUp: () => go(active - room() + 1),
@@ -229,8 +283,9 @@
         return;
       }
       active = link ? Number(link.closest("tr").dataset.row) : active;
+      const lacksRow = !link && needRow.includes(event.key);
       // The row that the user has chosen is not known yet, or not in the page.
-      const isEarly = searches > 0 ? event.key === "Enter" || event.key in moves : !link && needRow.includes(event.key);
+      const isEarly = searches > 0 ? event.key === "Enter" || event.key in moves : lacksRow && !isGone && !activeRow();
       if (event.ctrlKey || event.metaKey) {
         if (webetcdKeyboard.shortcut(event) === "a") {
           event.preventDefault();
@@ -238,8 +293,14 @@
         }
       } else if (isEarly) {
         webetcdWait.ignore(event);
+      } else if (lacksRow) {
+        event.preventDefault();
+        webetcdMessages.say(noRow);
       } else if (moves[event.key]) {
         event.preventDefault();
+        if (needRow.includes(event.key)) {
+          reveal();
+        }
         moves[event.key](link, event);
       } else if (event.key.length === 1 && event.key !== "/") {
         event.preventDefault();
@@ -252,7 +313,7 @@
       if (link) {
         box.querySelectorAll(".entry[tabindex='0']").forEach((other) => other.setAttribute("tabindex", "-1"));
         link.setAttribute("tabindex", "0");
-        active = Number(link.closest("tr").dataset.row);
+        chooseRow(link.closest("tr"));
       }
     });
 
@@ -266,7 +327,7 @@
       start = number("start");
       const rowsAbove = start - box.scrollTop / height;
       if (isNew && !box.contains(document.activeElement) && (rowsAbove < 0 || rowsAbove >= room())) {
-        active = start;
+        choose(start);
         centre();
       }
     }
@@ -275,7 +336,7 @@
     let returning = takeReturnRow();
     function showReturn() {
       if (returning > 0 && returning < number("total")) {
-        active = start > 0 ? start : Math.ceil(returning);
+        choose(start > 0 ? start : Math.ceil(returning));
         box.scrollTop = returning * height;
         returning = box.scrollTop < returning * height - 1 ? returning : 0;
       }
@@ -284,6 +345,7 @@
 
     const isFocusLost = () => document.activeElement === document.body;
     new MutationObserver(() => {
+      track();
       fill();
       showStart();
       showReturn();
@@ -291,7 +353,7 @@
         box.focus({ preventScroll: true });
       }
       look();
-    }).observe(box, { subtree: true, childList: true, attributes: true, attributeFilter: ["data-gap", "data-total", "data-start"] });
+    }).observe(box, { subtree: true, childList: true, attributes: true, attributeFilter: ["data-gap", "data-total", "data-start", "aria-current"] });
     box.addEventListener("scroll", look, { passive: true });
     new ResizeObserver(() => {
       height = box.querySelector("tr[data-row]")?.offsetHeight || height;
@@ -314,6 +376,8 @@
       look();
     };
     box.webetcdEnter = () => enter() || box.focus({ preventScroll: true });
+    box.webetcdResume = () => (isGone ? go(active) : box.webetcdEnter());
+    box.webetcdDeletes = (key) => { deletedKey = key; };
   }
 
   function moveInTree(event, link) {
@@ -376,7 +440,7 @@
       document.querySelector(".keytable__box")?.webetcdGo?.(0);
     } else if (event.key === "ArrowDown" && event.target.matches("body, main, h1") && document.querySelector(".keytable__box")) {
       event.preventDefault();
-      document.querySelector(".keytable__box").webetcdEnter?.();
+      document.querySelector(".keytable__box").webetcdResume?.();
     } else if (event.target.closest(".keys__detail") && !event.target.closest("input, textarea, select, dialog") && !event.defaultPrevented) {
       actOnOpenKey(event);
     } else if (event.key === "F2" && event.target.matches("body, main, h1")) {

@@ -3,6 +3,18 @@
 (() => {
   const page = document.querySelector("main");
 
+  // An accepted password redirects to a page, and that page redirects back here if the request has no session cookie.
+  const redirects = performance.getEntriesByType("navigation")[0]?.redirectCount ?? 0;
+  const isFromLogin = document.referrer.split("?")[0] === location.origin + location.pathname;
+  if (page.dataset.session === "none" && isFromLogin && redirects >= 2) {
+    const problem = document.createElement("p");
+    problem.className = "notice notice--error sign-in__notice";
+    problem.setAttribute("role", "alert");
+    problem.textContent = "The password was accepted, but the session cookie did not come back. "
+      + "Allow cookies for this site, and sign in again. If they are allowed, a proxy may remove them.";
+    page.querySelector("h1").after(problem);
+  }
+
   // A link from another site comes without the session cookie. A request of this page has it.
   if (page.dataset.session === "none" && !webetcdSession.followsSignOut && !page.querySelector("[role=alert]")) {
     webetcdSession.read(location.href).then((again) => {

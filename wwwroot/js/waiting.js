@@ -3,7 +3,7 @@
 //
 // data-awaits       A click waits until the element is gone, or until the selector in this attribute matches.
 //                   A link with a selector waits only for that.
-// data-answers      Submitting this form waits until the form is gone, or until the node has changed this number.
+// data-answers      Submitting this form waits until the form is gone, or until the node has changed this number. It is not submitted meanwhile.
 // data-takes-focus  The element gets the focus once for each number.
 "use strict";
 (() => {
@@ -74,8 +74,8 @@
     timer = isPending || hasIgnored || actionSince !== undefined ? setTimeout(show, 100) : 0;
   }
 
-  function until(isOver) {
-    wait = isLive() && webetcdActions.isConnected() ? { isOver, since: performance.now() } : null;
+  function until(isOver, form) {
+    wait = isLive() && webetcdActions.isConnected() ? { isOver, form, since: performance.now() } : null;
     show();
   }
 
@@ -97,6 +97,12 @@
       : key.length === 1 || /^(Enter|Tab|Backspace|Delete|F2|Dead)$/.test(key) || (moves.test(key) && !altKey);
   }
 
+  const isUnanswered = (form) => Boolean(form) && isWaiting() && wait.form === form;
+
+  // It is dropped without the notice, whose advice to type it again would cause the second write.
+  const isRepeatedSubmit = ({ key, repeat, target }) => key === "Enter"
+    && (isUnanswered(target.form) || (repeat && target.matches?.("[data-answers] :is(input, [type=submit])")));
+
   window.addEventListener("keydown", (event) => {
     if (event.key !== "Shift") {
       typedAt = /^\S$/u.test(event.key) && !event.ctrlKey && !event.metaKey ? performance.now() : -Infinity;
@@ -105,7 +111,10 @@
       return;
     }
     isIgnoring &&= performance.now() - ignoredAt < pauseMs;
-    if (isWaiting() || (isIgnoring && !moves.test(event.key))) {
+    if (!isIgnoring && isRepeatedSubmit(event)) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    } else if (isWaiting() || (isIgnoring && !moves.test(event.key))) {
       ignore(event);
     } else if (isIgnoring) {
       ignoredAt = performance.now();
@@ -133,10 +142,17 @@
   window.addEventListener("popstate", () => { wait = null; });
   document.addEventListener("webetcd:down", () => { wait = null; });
 
-  window.addEventListener("submit", ({ target: form }) => {
+  window.addEventListener("submit", (event) => {
+    const form = event.target;
     const answers = form.dataset.answers;
-    if (answers !== undefined) {
-      until(() => !form.isConnected || form.dataset.answers !== answers);
+    const address = location.href;
+    // A form that writes and then opens another address is removed only a round trip after its answer.
+    const isLeaving = () => location.href !== address && !form.matches("[role=search]");
+    if (isUnanswered(form) && !form.matches("[role=search]")) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    } else if (answers !== undefined) {
+      until(() => !form.isConnected || (form.dataset.answers !== answers && !isLeaving()), form);
     }
   }, true);
 

@@ -15,14 +15,14 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     ]);
 
     /// <summary>Scripts that run before the first paint. Keep them small.</summary>
-    public static readonly AssetBundle Head = new("js/head.js", ["js/theme.js", "js/early-input.js", "js/after-paint.js"]);
+    public static readonly AssetBundle Head = new("js/head.js", ["js/url-credentials.js", "js/theme.js", "js/early-input.js", "js/after-paint.js"]);
 
     /// <summary>Scripts that run after the first paint. The last one, start.js, opens the live connection of the page.</summary>
     public static readonly AssetBundle Scripts = new("js/page.js",
     [
         "js/double-click.js", "js/keyboard.js", "js/messages.js", "js/actions.js", "js/forms.js", "js/results.js", "js/paste.js",
         "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/waiting.js", "js/rows.js", "js/keys.js",
-        "js/cut-name.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js", "js/start.js",
+        "js/row-focus.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js", "js/start.js",
     ]);
 
     /// <summary>Scripts for pages that show a value.</summary>

@@ -14,8 +14,11 @@ public sealed record RestRequest(string Subject, string? Path, params string?[] 
 
     public bool IsStream { get; init; }
 
+    /// <summary>The options of curl for a request that is no stream, quoted for the shell.</summary>
+    public string Options { get; init; } = "";
+
     /// <summary>The sentences of <see cref="Differences"/>, joined; null if that list is empty.</summary>
     public string? Remark => string.Join(' ', Differences.OfType<string>()) is { Length: > 0 } text ? text : null;
 
-    public string? Curl(ClientCommands commands) => Path is null ? null : commands.Curl(Path, IsStream ? "-N" : "");
+    public string? Curl(ClientCommands commands) => Path is null ? null : commands.Curl(Path, IsStream ? "-N" : Options);
 }

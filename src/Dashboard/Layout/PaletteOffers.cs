@@ -66,7 +66,7 @@ internal static class PaletteOffers
 
         if (key.Length > 0)
         {
-            yield return new(Actions, "Watch " + key, "everything under it, live", "watch", new ChangesAddress(key) { Format = ValueFormat.Text }.Link);
+            yield return new(Actions, "Watch " + key, "everything under it, live", "watch", new ChangesAddress(key).Link);
         }
 
         yield return new(Actions, "Grant a lease", "", "leases", PageLinks.With(PageLinks.Leases, ("new", "1"))) { SearchWords = "ttl new" };

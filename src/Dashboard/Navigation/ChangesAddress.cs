@@ -58,12 +58,12 @@ public sealed record ChangesAddress(string Prefix = "")
 
     public static ChangesAddress Parse(string address) => new ChangesAddress().Bind(PageQuery.Of(address));
 
-    /// <summary>The live changes of the keys that a folder lists, with their values.</summary>
+    /// <summary>The live changes of the keys that a folder lists.</summary>
     public static ChangesAddress WatchOf(KeysAddress folder) =>
-        new(KeyText.Format(folder.Prefix)) { Contains = KeyText.Format(folder.Contains), Format = ValueFormat.Text };
+        new(KeyText.Format(folder.Prefix)) { Contains = KeyText.Format(folder.Contains) };
 
-    /// <summary>The live changes of a key, with its values.</summary>
-    public static ChangesAddress WatchOf(ReadOnlySpan<byte> key) => new() { Key = KeyText.Format(key), Format = ValueFormat.Text };
+    /// <summary>The live changes of a key.</summary>
+    public static ChangesAddress WatchOf(ReadOnlySpan<byte> key) => new() { Key = KeyText.Format(key) };
 
     /// <summary>Reads an address of <see cref="PageLinks.Watch"/>.</summary>
     public static ChangesAddress ParseWatch(string address)

@@ -1,12 +1,13 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Dashboard.Pages.Keys.Bulk;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
 using static WebEtcd.Logic.Formatting.ClientCommands;
 
 namespace WebEtcd.Dashboard.Pages.Keys;
 
-/// <summary>The list of the Keys page as requests of the REST API.</summary>
+/// <summary>The open key and the list of the Keys page as requests of the REST API.</summary>
 internal static class KeyRequests
 {
     private const int MaxLimit = 1000;
@@ -14,7 +15,38 @@ internal static class KeyRequests
     private const string FolderList = "folder list";
 
     /// <param name="rows">The rows of the open folder.</param>
-    public static IEnumerable<RestRequest> Of(KeysAddress address, IReadOnlyList<FolderEntry> rows)
+    public static IEnumerable<RestRequest> Of(KeysAddress address, IReadOnlyList<FolderEntry> rows) =>
+    [
+        .. OfKey(address),
+        .. OfList(address, rows),
+        new("folder with its subfolders", new KeyCommands(address.Select(null)).ReadPath),
+    ];
+
+    private static RestRequest[] OfKey(KeysAddress address)
+    {
+        if (address.Key is not { } key)
+        {
+            return [];
+        }
+
+        RestRequest read = new("key read", new KeyCommands(address).ReadPath);
+        if (address.Revision > 0)
+        {
+            return [read];
+        }
+
+        // With -T, curl sends nothing if the file is missing. But it appends the file's name to a URL that ends with a slash.
+        string writePath = key is [.., Slash] ? $"keys?{Parameter("key", key)![..^1]}%2F" : PathOf("keys", key);
+        const string WriteEffect = "The command replaces the value with the content of the file value.txt, and detaches the key from its lease.";
+        return
+        [
+            read,
+            new("key write", writePath, WriteEffect) { Options = "-T value.txt" },
+            new("key stream", PathOf("watch", key), "The command prints each new change with its whole value.") { IsStream = true },
+        ];
+    }
+
+    private static RestRequest[] OfList(KeysAddress address, IReadOnlyList<FolderEntry> rows)
     {
         if (address.Find is { } find)
         {

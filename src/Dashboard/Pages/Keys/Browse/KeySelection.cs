@@ -26,21 +26,23 @@ public sealed class KeySelection
 
     public bool Has(FolderEntry entry) => _selected.ContainsKey(KeyText.Format(entry.Name));
 
-    /// <summary>Selects or deselects a row. With <paramref name="extends"/>, selects all rows from the last clicked row to <paramref name="row"/>.</summary>
+    /// <summary>Selects or deselects a row. With <paramref name="extends"/>, all rows back to the last clicked one get the same state.</summary>
     public void Toggle(IReadOnlyList<FolderEntry> rows, int row, bool extends)
     {
         string name = KeyText.Format(rows[row].Name);
-        int from = extends && _lastClicked is { } lastClicked ? IndexOf(rows, lastClicked) : -1;
-        if (from >= 0)
+        bool selects = !_selected.ContainsKey(name);
+        int last = extends && _lastClicked is { } lastClicked ? IndexOf(rows, lastClicked) : -1;
+        int from = last < 0 ? row : last;
+        for (int i = Math.Min(from, row); i <= Math.Max(from, row); i++)
         {
-            for (int i = Math.Min(from, row); i <= Math.Max(from, row); i++)
+            if (selects)
             {
                 _selected[KeyText.Format(rows[i].Name)] = rows[i];
             }
-        }
-        else if (!_selected.Remove(name))
-        {
-            _selected[name] = rows[row];
+            else
+            {
+                _selected.Remove(KeyText.Format(rows[i].Name));
+            }
         }
 
         _lastClicked = name;
