@@ -37,13 +37,35 @@ public sealed class CurlButtonTests : IAsyncDisposable
     public void A_folder_and_a_search_have_their_command(string query, string path, string difference)
     {
         IElement dialog = Open<KeysPage>("/ui/keys?" + query);
-        Assert.Equal([path], PathsOf(dialog));
+        Assert.Equal([path], PathsOf(dialog)[..^1]);
         Assert.Contains(difference, dialog.TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
     public void The_root_also_lists_the_keys_with_a_leading_slash() => Assert.Equal(
-        ["keys?prefix&delimiter=/&limit=1000", "keys?key=/&prefix&delimiter=/&limit=1000"], PathsOf(Open<KeysPage>("/ui/keys")));
+        ["keys?prefix&delimiter=/&limit=1000", "keys?key=/&prefix&delimiter=/&limit=1000", "keys?prefix"], PathsOf(Open<KeysPage>("/ui/keys")));
+
+    [Fact]
+    public void An_open_key_comes_before_its_folder()
+    {
+        IElement dialog = Open<KeysPage>("/ui/keys?prefix=app/&key=app/a");
+        Assert.Equal(
+            ["key read", "key write", "key stream", "folder list", "folder with its subfolders", "etcdctl", "link"],
+            dialog.QuerySelectorAll("figcaption").Select(caption => caption.TextContent));
+        Assert.Equal(
+            ["keys/app/a", "keys/app/a", "watch/app/a", "keys/app/?prefix&delimiter=/&limit=1000", "keys/app/?prefix"], PathsOf(dialog));
+        Assert.Contains("curl -T value.txt ", dialog.TextContent, StringComparison.Ordinal);
+        Assert.Contains("get -- app/a", dialog.TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_past_key_is_only_read() => Assert.Equal(
+        ["keys/app/a?revision=2", "keys/app/?prefix&delimiter=/&limit=1000&revision=2", "keys/app/?prefix&revision=2"],
+        PathsOf(Open<KeysPage>("/ui/keys?prefix=app/&key=app/a&rev=2")));
+
+    [Fact]
+    public void The_url_of_a_write_never_ends_with_a_slash() =>
+        Assert.Equal("keys?key=app%2F", PathsOf(Open<KeysPage>("/ui/keys?key=app/"))[1]);
 
     [Fact]
     public void A_plain_folder_names_no_difference_in_its_rows() =>
@@ -154,7 +176,7 @@ public sealed class CurlButtonTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
     private static string[] PathsOf(IElement dialog) =>
-        [.. dialog.QuerySelectorAll("code").Select(code => code.TextContent.Split("/api/v1/")[1].TrimEnd('\''))];
+        [.. dialog.QuerySelectorAll("code").SelectMany(code => code.TextContent.Split("/api/v1/").Skip(1)).Select(path => path.TrimEnd('\''))];
 
     private IElement Open<TPage>(string address)
         where TPage : IComponent

@@ -1,6 +1,7 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Rendering;
@@ -107,6 +108,20 @@ public sealed class WatchTests : IAsyncDisposable
         await page.InvokeAsync(() => page.FindAll(".page-head button")[^1].Click());
         page.WaitForAssertion(() => Assert.Equal(["near", "far"], Texts(page, ".change__value")));
         Assert.Empty(page.FindAll(".changes__waiting"));
+    }
+
+    [Fact]
+    public async Task The_list_holds_still_under_the_keyboard_focus_and_says_so()
+    {
+        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        RowFocus focus = page.FindComponent<RowFocus>().Instance;
+        await page.InvokeAsync(() => focus.SetFocused(true));
+        _context.Store.Put("/c", "near");
+        page.WaitForElement(".changes__waiting");
+        Assert.Contains("keyboard focus", page.Find(".changes__state").TextContent, StringComparison.Ordinal);
+        Assert.Equal(["far"], Texts(page, ".change__value"));
+        await page.InvokeAsync(() => focus.SetFocused(false));
+        page.WaitForAssertion(() => Assert.Equal(["near", "far"], Texts(page, ".change__value")));
     }
 
     [Fact]

@@ -105,6 +105,28 @@ public sealed class KeysTests : IAsyncDisposable
         Assert.Empty(page.FindAll(".keys__picked"));
     }
 
+    [Theory]
+    [InlineData("a +e +d", "a b c")]
+    [InlineData("a +e b +d", "a e")]
+    [InlineData("a +e b +b", "a b c d e")]
+    [InlineData("d +b", "b c d")]
+    [InlineData("+c", "c")]
+    public void Shift_gives_a_range_the_new_state_of_the_clicked_box(string clicks, string selected)
+    {
+        foreach (string key in new[] { "a", "b", "c", "d", "e" })
+        {
+            _context.Store.Put(key, "v");
+        }
+
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
+        foreach (string click in clicks.Split(' '))
+        {
+            Box(page, "Select " + click[^1]).Click(new MouseEventArgs { ShiftKey = click[0] == '+' });
+        }
+
+        Assert.Equal(selected.Split(' '), page.FindAll(".keytable__row--picked").Select(row => row.GetAttribute("data-key")));
+    }
+
     [Fact]
     public void The_tree_opens_the_path_to_the_folder_and_on_click()
     {

@@ -27,6 +27,12 @@ public sealed class EngineJourneyTests : IDisposable
         slider.dispatchEvent(new Event("input", { bubbles: true }));
         """;
 
+    private const string DescribeRows = """
+        const isCut = (name) => name.scrollHeight > name.clientHeight + 5;
+        return [...document.querySelectorAll("tr[data-row]")]
+          .map((row) => `${row.offsetHeight} ${isCut(row.querySelector(".entry__name")) ? "cut" : "whole"}`).join(", ");
+        """;
+
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false });
 
     [Theory]
@@ -49,6 +55,7 @@ public sealed class EngineJourneyTests : IDisposable
         await window.RunAsync(CollectErrors);
 
         await EditAKeyAsync(window, node);
+        await ReadLongNamesAsync(window, node);
         await ShootAsync(window, $"{engine}-keys");
         await SeeAnElectionAsync(window);
         await ShootAsync(window, $"{engine}-cluster");
@@ -91,6 +98,22 @@ public sealed class EngineJourneyTests : IDisposable
             await window.RunAsync("document.getAnimations().filter((item) => item.transitionProperty).forEach((item) => item.finish())");
             await File.WriteAllBytesAsync(Path.Combine(folder, $"{name}-{theme}.png"), await window.ShootAsync());
         }
+    }
+
+    private async Task ReadLongNamesAsync(DriverWindow window, Uri node)
+    {
+        const string Name = "spring.datasource.hikari.connection-timeout";
+        foreach (string key in new[] { Name + "?ttl=600", string.Join('.', Enumerable.Repeat(Name, 3)) })
+        {
+            using StringContent value = new("1700");
+            using HttpResponseMessage response = await _http.PutAsync(new Uri(node, "/api/v1/keys/app/" + key), value);
+            response.EnsureSuccessStatusCode();
+        }
+
+        await window.ExpectAsync("tbody[data-total='3']");
+        await window.ClickAsync($"[data-key='app/{Name}'] .entry");
+        await window.ExpectAsync($"[data-key='app/{Name}']:has(.entry__lease) .entry[aria-current]");
+        Assert.Equal("32 whole, 32 cut, 32 whole", (await window.RunAsync(DescribeRows))?.ToString());
     }
 
     private async Task EditAKeyAsync(DriverWindow window, Uri node)

@@ -124,7 +124,7 @@ public sealed class BulkJourneyTests(ChromiumFixture chromium)
         await page.SetViewportSizeAsync(1440, 900);
         await page.GetByRole(AriaRole.Button, new() { Name = "Close", Exact = true }).ClickAsync();
         await Expect(page.Locator(".entry")).ToHaveTextAsync(["two"]);
-        await ChooseAsync(page, "Copy as link, curl, etcdctl…");
+        await page.GetByRole(AriaRole.Button, new() { Name = "curl", Exact = true }).ClickAsync();
         await Expect(page.Locator("dialog[open]")).ToContainTextAsync("get --prefix -- /a/");
         await window.AssertCleanInBothThemesAsync("commands for a view");
         await LookAsync(page, "bulk-commands");

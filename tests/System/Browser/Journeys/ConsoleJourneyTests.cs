@@ -95,12 +95,13 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
     {
         IPage page = window.Page;
         await page.Locator(".nav__link:text-is('Keys')").ClickAsync();
-        await Expect(page.GetByRole(AriaRole.Link, new() { Name = "Watch this folder" })).ToBeVisibleAsync();
+        await Expect(page.GetByRole(AriaRole.Link, new() { Name = "Watch folder" })).ToBeVisibleAsync();
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "curl" })).ToHaveCountAsync(0);
         await page.GetByRole(AriaRole.Button, new() { Name = "Folder actions" }).ClickAsync();
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Delete…" })).ToBeDisabledAsync();
-        await page.GetByRole(AriaRole.Button, new() { Name = "Copy as link, etcdctl" }).ClickAsync();
-        await Expect(page.Locator("dialog .command figcaption")).ToHaveTextAsync(["link", "etcdctl"]);
+        await page.Keyboard.PressAsync("Escape");
+        await page.GetByRole(AriaRole.Button, new() { Name = "etcdctl" }).ClickAsync();
+        await Expect(page.Locator("dialog .command figcaption")).ToHaveTextAsync(["etcdctl", "link"]);
         await Expect(page.Locator("dialog .command").Last).ToContainTextAsync(endpoint);
         await window.GoAsync("ui/keys?find=image-17");
         await Expect(page.Locator(".hit__name")).ToHaveTextAsync(["web-17"]);

@@ -36,7 +36,7 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
         await page.GotoAsync("/ui/help");
         await SignInAsync(window, Password);
         await HelpAsync(page);
-        await CopyAsAsync(window);
+        await KeyCommandsAsync(window);
         await TransactionAsync(window);
         await TokenAsync(window);
 
@@ -74,12 +74,12 @@ public sealed class CredentialsJourneyTests(ChromiumFixture chromium)
         Assert.Contains("id: ", await RunAsync(page, "watch a folder", " -G -d timeout=1"), StringComparison.Ordinal);
     }
 
-    private static async Task CopyAsAsync(Window window)
+    private static async Task KeyCommandsAsync(Window window)
     {
         await window.GoAsync("/ui/keys?prefix=/app/../&key=" + Uri.EscapeDataString("/app/../it's {a}"));
         Assert.Equal("odd", await RunAsync(window.Page, "curl"));
-        await window.Page.Locator(".menu__open").ClickAsync();
-        await window.Page.GetByRole(AriaRole.Button, new() { Name = "Copy as link" }).ClickAsync();
+        await window.Page.GetByRole(AriaRole.Button, new() { Name = "curl", Exact = true }).ClickAsync();
+        Assert.Equal("odd", await RunAsync(window.Page, "key read"));
         Assert.EndsWith("odd\n", await RunAsync(window.Page, "etcdctl"), StringComparison.Ordinal);
     }
 

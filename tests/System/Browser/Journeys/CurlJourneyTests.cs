@@ -59,6 +59,30 @@ public sealed class CurlJourneyTests(ChromiumFixture chromium)
         await Expect(window.Page.Locator(".episodes")).ToContainTextAsync($"leader in term {elections[0]["term"]}");
     }
 
+    [Theory]
+    [InlineData("app/a")]
+    [InlineData("app/")]
+    [InlineData("/app/../it's {a}/")]
+    public async Task The_open_key_is_written_followed_and_read(string key)
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync(key, "1");
+        using TestDirectory directory = new();
+        await using Window window = await chromium.OpenAsync(node.Address, 390, 844);
+        await window.GoAsync("/ui/keys?key=" + Uri.EscapeDataString(key));
+        CurlDialog curl = new(window.Page, Password, "");
+        string[] write = ["no_proxy=*", "bash", "-c", $"cd '{directory.Root}' && {await curl.CopyAsync("key write")} --fail"];
+
+        // Without the file, nothing is written.
+        Assert.NotEqual(0, (await CommandRun.OfAsync("env", write)).ExitCode);
+        Assert.Equal("1", (await curl.RunAsync("key read")).ToString());
+
+        await File.WriteAllTextAsync(directory["value.txt"], "2", TestContext.Current.CancellationToken);
+        JsonNode put = Assert.Single(await curl.FollowAsync("key stream", 1, () => CommandRun.OfAsync("env", write)));
+        Assert.Equal((key, "2"), ((string)put["key"]!, (string)put["value"]!));
+        await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("2");
+    }
+
     private static async Task CompareKeysAsync(Window window, CurlDialog curl)
     {
         await window.GoAsync($"ui/keys?prefix={InQuery}");
@@ -96,7 +120,7 @@ public sealed class CurlJourneyTests(ChromiumFixture chromium)
     {
         IPage page = window.Page;
         await window.ShowAsync($"ui/keys?prefix={InQuery}");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Watch this folder" }).ClickAsync();
+        await page.GetByRole(AriaRole.Link, new() { Name = "Watch folder" }).ClickAsync();
         JsonNode[] puts = await curl.FollowAsync("live stream", 1, () => WriteAsync(("/other/new", "1"), (Folder + "new", "$2")));
         Assert.Equal([(Folder + "new", "$2")], puts.Select(put => ((string)put["key"]!, (string)put["value"]!)));
         await Expect(page.Locator(".change__key .mono").First).ToHaveTextAsync(Folder + "new");

@@ -9,7 +9,7 @@ namespace WebEtcd.SystemTests.Browser.Journeys;
 [Collection(BrowserCollection.Name)]
 public sealed class DistinctNamesTests(ChromiumFixture chromium)
 {
-    // Returns the whole text of each rendered element, and the characters that are neither clipped nor under an ellipsis.
+    // Returns the whole text of each rendered element, and the characters that are neither clipped, nor in a hidden line, nor under an ellipsis.
     private const string ReadNames = """
         selector => new Promise(painted => requestAnimationFrame(() => requestAnimationFrame(painted))).then(() => [
           ...document.querySelectorAll(selector),
@@ -19,6 +19,8 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
           while (texts.nextNode()) {
             const text = texts.currentNode;
             let edge = innerWidth;
+            // The lines after the last allowed one are laid out below the box, and the ellipsis replaces the last letter before them.
+            const bottom = name.getBoundingClientRect().bottom;
             for (let box = text.parentElement; box; box = box.parentElement) {
               const style = getComputedStyle(box);
               const ellipsis = style.textOverflow === "ellipsis" && box.scrollWidth > box.clientWidth ? 0.6 * parseFloat(style.fontSize) : 0;
@@ -28,12 +30,17 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
             for (let i = 0; i < text.length; i++) {
               letter.setStart(text, i);
               letter.setEnd(text, i + 1);
-              seen += letter.getBoundingClientRect().right <= edge + 1 ? text.data[i] : "";
+              const place = letter.getBoundingClientRect();
+              seen += place.right <= edge + 1 && (place.top + place.bottom) / 2 < bottom ? text.data[i] : "";
             }
           }
-          return [name.textContent, seen];
+          const isClamped = getComputedStyle(name).webkitLineClamp !== "none" && seen !== name.textContent;
+          return [name.textContent, isClamped ? seen.slice(0, -1) : seen];
         }))
         """;
+
+    /// <summary>Beside an open key, names that differ only after this many characters may look alike.</summary>
+    private const int CharactersBesideKey = 50;
 
     private static readonly (int Width, int Height)[] Windows = [(1366, 650), (1440, 900), (1700, 900), (1024, 768), (390, 844)];
 
@@ -65,6 +72,7 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
         List<string> alike = [];
         foreach ((string path, string selector) in Lists)
         {
+            int compared = path.Contains("&key=", StringComparison.Ordinal) ? CharactersBesideKey : int.MaxValue;
             await window.Page.SetViewportSizeAsync(1366, 650);
             await window.ShowAsync(path);
             await Expect(window.Page.Locator(selector).Nth(2)).ToBeVisibleAsync();
@@ -72,7 +80,7 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
             {
                 await window.Page.SetViewportSizeAsync(width, height);
                 string[][] names = await window.Page.EvaluateAsync<string[][]>(ReadNames, selector);
-                alike.AddRange(names.DistinctBy(name => name[0]).GroupBy(name => name[1])
+                alike.AddRange(names.DistinctBy(name => name[0][..Math.Min(name[0].Length, compared)]).GroupBy(name => name[1])
                     .Where(group => group.Count() > 1)
                     .Select(group => $"{path} at {width} px: {group.Count()} rows show “{group.Key}”"));
             }
@@ -82,7 +90,7 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
     }
 
     [Fact]
-    public async Task Beside_an_open_key_a_laptop_shows_whole_pod_names_and_keeps_the_tree_for_short_names()
+    public async Task Beside_an_open_key_a_laptop_shows_whole_names_and_only_a_wide_window_the_tree()
     {
         await using RealNode node = await RealNode.StartAsync();
         await RegistryData.FillAsync(node);
@@ -91,13 +99,29 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address, 1366, 650);
         IPage page = window.Page;
         await window.GoAsync("/ui/keys?prefix=/registry/pods/checkout/&key=" + RegistryData.DeploymentPod);
-        await AssertWholeAsync(page, "[data-key*='7d9f8b6c5d'] .entry__name", 8);
+        await AssertWholeAsync(page, ".entry__name", 14);
         Assert.True(await page.EvaluateAsync<bool>("() => find('checkout-7d9f8b6c5d-w2pqk')"), "the browser's search finds a whole name");
         await Expect(page.Locator(".trail a", new() { HasText = "pods/" })).ToBeInViewportAsync();
 
         await window.ShowAsync("/ui/keys?prefix=/config/cart/&key=/config/cart/timeout");
         await AssertWholeAsync(page, ".entry__value", 2);
+        await Expect(page.Locator(".keys__tree")).ToBeHiddenAsync();
+        await page.SetViewportSizeAsync(1700, 900);
         await Expect(page.Locator(".keys__tree")).ToBeVisibleAsync();
+    }
+
+    [Fact]
+    public async Task A_name_that_is_too_long_loses_only_its_end()
+    {
+        string name = string.Join('.', Enumerable.Range(0, 60).Select(i => $"part{i}"));
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync(name, "1");
+        await using Window window = await chromium.OpenAsync(node.Address, 1366, 650);
+        await window.ShowAsync("/ui/keys");
+        await Expect(window.Page.Locator(".entry__name")).ToHaveAttributeAsync("title", name);
+        string seen = Assert.Single(await window.Page.EvaluateAsync<string[][]>(ReadNames, ".entry__name"))[1];
+        Assert.StartsWith(seen, name, StringComparison.Ordinal);
+        Assert.InRange(seen.Length, 80, 160);
     }
 
     [Fact]

@@ -70,7 +70,7 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         Assert.StartsWith("live", await FocusedAsync(page), StringComparison.Ordinal);
         await page.Keyboard.PressAsync("Tab");
         Assert.Equal("show-secrets", await page.EvaluateAsync<string>("document.activeElement.name"));
-        foreach (string button in new[] { "Watch", "curl", "Folder actions ▾", "New key" })
+        foreach (string button in new[] { "Watch folder", "curl", "Folder actions ▾", "New key" })
         {
             await page.Keyboard.PressAsync("Tab");
             Assert.Equal(button, await FocusedAsync(page));

@@ -42,6 +42,7 @@ public sealed class PaletteJourneyTests(ChromiumFixture chromium)
         await Assertions.Expect(page.Locator("textarea[name=value]")).ToBeFocusedAsync();
 
         // The root of the tree has no parent. An error of the script would fail the test.
+        await page.SetViewportSizeAsync(1700, 900);
         await page.Locator(".tree__link--root").PressAsync("ArrowLeft");
         await Assertions.Expect(page.Locator(".tree__link--root")).ToBeFocusedAsync();
 

@@ -1,6 +1,8 @@
+using AngleSharp.Dom;
 using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Pages.Keys.Browse;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Browse;
@@ -9,42 +11,61 @@ public sealed class KeyNamesTests : IAsyncDisposable
 {
     private readonly DashboardContext _context = new();
 
-    [Theory]
-    [InlineData("", "pods/", ".entry")]
-    [InlineData("/leader", "pods/", ".entry--folder")]
-    [InlineData("/leader", "pods/other/", ".tree__link")]
-    public void The_parts_in_which_names_differ_are_never_cut(string end, string folder, string link)
-    {
-        _context.Store.Put("pods/checkout-7d9f8b6c5d-2xk4p" + end, "1");
-        _context.Store.Put("pods/checkout-7d9f8b6c5d-5qwrt" + end, "1");
-        _context.Store.Put("pods/other/a-name-of-medium-length", "1");
-        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=" + folder);
-        Assert.Equal("medium", page.WaitForElement(".keytable").GetAttribute("data-names"));
-        IEnumerable<string> kept = page.FindAll($"{link}[aria-label^='checkout-7d9f8b6c5d-'] .cut-name__kept").Select(part => part.TextContent);
-        Assert.Equal(["check", "2xk4p", "check", "5qwrt"], kept.Where(text => text != "/"));
-    }
+    private NavigationManager Navigation => _context.Services.GetRequiredService<NavigationManager>();
 
     [Fact]
-    public void Short_names_stay_plain_text_and_leave_the_room_to_the_values()
+    public void A_lease_is_a_labelled_link_beside_the_name_and_adds_no_column()
     {
-        _context.Store.Put("a/folder/with/a/long/name/timeout", "1");
-        _context.Store.Put("a/folder/with/a/long/name/time", "1");
-        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=a/folder/with/a/long/name/");
-        Assert.Equal("short", page.WaitForElement(".keytable").GetAttribute("data-names"));
-        Assert.Empty(page.FindAll(".entry__name *"));
-    }
-
-    [Fact]
-    public void Rows_after_the_first_read_count_for_the_columns()
-    {
-        for (int i = 0; i < FolderListing.FirstRows; i++)
-        {
-            _context.Store.Put($"jobs/{i}", "1");
-        }
-
-        _context.Store.Put("jobs/the-last-job-has-a-very-long-name", "1");
+        _context.Store.Put("jobs/leased", "1", 0xab);
+        _context.Store.Put("jobs/plain", "1");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=jobs/");
-        page.WaitForAssertion(() => Assert.Equal("long", page.Find(".keytable").GetAttribute("data-names")), DashboardContext.Patience);
+        IElement lease = page.WaitForElement("[data-key='jobs/leased'] td:has(.entry) .entry__lease");
+        Assert.Equal("Lease ab", lease.GetAttribute("aria-label"));
+        Assert.Equal("ui/leases?lease=ab", lease.GetAttribute("href"));
+        Assert.Single(page.FindAll(".entry__lease"));
+        Assert.Equal(5, page.FindAll(".keytable th").Count);
+    }
+
+    [Theory]
+    [InlineData("", "By last change", "?sort=-modified", "Sort: last change ↓ ▾")]
+    [InlineData("", "By lease", "?sort=-lease", "Sort: lease ↓ ▾")]
+    [InlineData("?sort=-size", "By size ↓", "?sort=size", "Sort: size ↑ ▾")]
+    [InlineData("?sort=-size", "By name", "", "Sort ▾")]
+    public void The_menu_of_the_table_has_every_order(string query, string item, string newQuery, string label)
+    {
+        _context.Store.Put("k", "1");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys" + query);
+        page.WaitForElements("#sort-menu button").Single(button => button.TextContent == item).Click();
+        page.WaitForAssertion(() => Assert.Equal(label, page.Find(".keytable__orders").TextContent));
+        Assert.Equal(newQuery, new Uri(Navigation.Uri).Query);
+    }
+
+    [Theory]
+    [InlineData("key=k")]
+    [InlineData("new=1")]
+    public void The_first_folder_brings_the_tree_only_after_the_panel_is_closed(string panel)
+    {
+        _context.Store.Put("k", "1");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?" + panel);
+        page.WaitForElement(".keys--open.keys--flat .entry");
+        _context.Store.Put("folder/k", "1");
+        page.WaitForElement(".tree__name", DashboardContext.Patience);
+        Assert.Single(page.FindAll(".keys--flat"));
+
+        Navigation.NavigateTo("ui/keys");
+        page.WaitForElement(".keys:not(.keys--open, .keys--flat)");
+    }
+
+    [Fact]
+    public void The_tree_stays_beside_a_panel_when_the_last_folder_is_deleted()
+    {
+        _context.Store.Put("k", "1");
+        _context.Store.Put("folder/k", "1");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=k");
+        page.WaitForElement(".tree__name");
+        _context.Store.Delete("folder/k");
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".tree__name")), DashboardContext.Patience);
+        Assert.Empty(page.FindAll(".keys--flat"));
     }
 
     [Fact]
@@ -52,8 +73,8 @@ public sealed class KeyNamesTests : IAsyncDisposable
     {
         _context.Store.Put("my app/k", "1");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=my%20app/&key=my%20app/k");
-        Assert.Equal("ui/changes?prefix=my%20app/&as=text", page.Find("[aria-label='Watch this folder']").GetAttribute("href"));
-        Assert.Equal("ui/changes?key=my%20app/k&as=text", page.WaitForElement("[aria-label='Watch this key']").GetAttribute("href"));
+        Assert.Equal("ui/changes?prefix=my%20app/", page.Find("[aria-label='Watch folder']").GetAttribute("href"));
+        Assert.Equal("ui/changes?key=my%20app/k", page.WaitForElement("[aria-label='Watch key']").GetAttribute("href"));
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

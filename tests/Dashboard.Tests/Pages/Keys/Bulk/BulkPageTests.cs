@@ -154,8 +154,8 @@ public sealed class BulkPageTests : IAsyncDisposable
         context.Store.Put("k", "v");
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");
         Assert.Equal(
-            ["Compare with…", "Export as…", "Copy as link, curl, etcdctl…"],
-            page.FindAll(".menu__item:not([disabled])").Select(item => item.TextContent));
+            ["Compare with…", "Export as…"],
+            page.FindAll("#folder-menu .menu__item:not([disabled])").Select(item => item.TextContent));
         context.Store.Delete("k");
         page = context.Open<KeysPage>("/ui/keys");
         Assert.Contains("No keys yet", page.Markup, StringComparison.Ordinal);

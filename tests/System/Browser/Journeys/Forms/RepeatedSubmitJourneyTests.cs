@@ -1,0 +1,97 @@
+using System.Text.Json.Nodes;
+using Microsoft.Playwright;
+using WebEtcd.SystemTests.Browser.Browsing;
+using WebEtcd.SystemTests.Browser.Nodes;
+using WebEtcd.SystemTests.Following;
+using static Microsoft.Playwright.Assertions;
+
+namespace WebEtcd.SystemTests.Browser.Journeys.Forms;
+
+/// <summary>On a slow link, a form that is submitted again before its answer writes once. Each answer lets it be submitted again.</summary>
+[Collection(BrowserCollection.Name)]
+public sealed class RepeatedSubmitJourneyTests(ChromiumFixture chromium)
+{
+    private const string IsIdle = "() => !webetcdWait.isWaiting() && webetcdActions.pendingSince() === undefined";
+
+    // Submits the form again after each change of the page, until it is gone.
+    private const string SubmitUntilGone = """
+        form => new MutationObserver(() => form.isConnected && form.requestSubmit()).observe(form, { attributes: true, subtree: true })
+        """;
+
+    [Fact]
+    public async Task One_lease_is_granted()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        using SourceLink link = new(node.Address.Port);
+        await using Window window = await OpenAsync(link, "/ui/leases?new=1");
+        IPage page = window.Page;
+        ILocator seconds = page.Locator("input[name=ttl]");
+        await seconds.FillAsync("soon");
+        await EnterTwiceAsync(seconds);
+        await Expect(page.Locator(".plan__form")).ToContainTextAsync("Enter a whole number of seconds.");
+
+        // The form stays for a round trip after the lease is granted.
+        await seconds.FillAsync("600");
+        await page.Locator(".plan__form").EvaluateAsync(SubmitUntilGone);
+        await EnterTwiceAsync(seconds);
+        await Expect(page.Locator(".plan__form")).ToHaveCountAsync(0);
+        Assert.Single((await GetAsync(node, "leases"))["leases"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task A_transaction_runs_once_for_each_answered_submit()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        using SourceLink link = new(node.Address.Port);
+        await using Window window = await OpenAsync(link, "/ui/txn?then=put%20k%20v");
+        for (int runs = 1; runs <= 2; runs++)
+        {
+            await EnterTwiceAsync(window.Page.Locator(".txn input[name=note]"));
+            await Expect(window.Page.Locator($"[role=status][data-result='{runs}']")).ToBeVisibleAsync();
+            Assert.Equal(runs, (int)(await GetAsync(node, "keys/k?prefix"))["keys"]![0]!["version"]!);
+        }
+    }
+
+    [Fact]
+    public async Task A_traced_put_is_written_once()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        using SourceLink link = new(node.Address.Port);
+        await using Window window = await OpenAsync(link, "/ui/trace");
+        IPage page = window.Page;
+        await page.GetByRole(AriaRole.Button, new() { Name = "Put", Exact = true }).ClickAsync();
+        await EnterTwiceAsync(page.Locator("input[name=trace-value]"));
+        await Expect(page.Locator("main")).ToContainTextAsync("Enter the key to write.");
+        await page.Locator("input[name=trace-key]").FillAsync("k");
+        await EnterTwiceAsync(page.Locator("input[name=trace-key]"));
+        await Expect(page.Locator(".trace__result")).ToBeVisibleAsync();
+        Assert.Equal(1, (int)(await GetAsync(node, "keys/k?prefix"))["keys"]![0]!["version"]!);
+    }
+
+    /// <summary>The page's clock stands still meanwhile, so that only an answer ends its wait.</summary>
+    private static async Task EnterTwiceAsync(ILocator field)
+    {
+        IPage page = field.Page;
+        await field.FocusAsync();
+        await page.EvaluateAsync("() => { const now = performance.now(); performance.now = () => now; }");
+        await page.Keyboard.PressAsync("Enter");
+        await page.Keyboard.PressAsync("Enter");
+        await page.WaitForFunctionAsync(IsIdle);
+        await page.EvaluateAsync("() => { delete performance.now; }");
+        await Expect(page.Locator("#waiting")).Not.ToContainTextAsync("type it again");
+    }
+
+    private static async Task<JsonNode> GetAsync(RealNode node, string path)
+    {
+        using HttpClient http = new() { BaseAddress = node.Address };
+        return JsonNode.Parse(await http.GetStringAsync(new Uri("/api/v1/" + path, UriKind.Relative)))!;
+    }
+
+    private async Task<Window> OpenAsync(SourceLink link, string path)
+    {
+        Window window = await chromium.OpenAsync(new Uri(link.Url));
+        await window.ShowAsync(path);
+        link.Slow(TimeSpan.FromMilliseconds(500));
+        return window;
+    }
+}
