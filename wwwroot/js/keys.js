@@ -50,12 +50,13 @@
 
   const tables = () => [...document.querySelectorAll(".keytable__box")];
 
-  document.addEventListener("click", ({ target }) => {
-    const panel = target.closest?.("[data-deletes]")?.closest(".panel");
-    if (panel) {
-      tables().forEach((table) => table.webetcdDeletes?.(panel.dataset.loadedKey));
-    }
-  }, true);
+  // The user's own deletion moves on to the next row. After a refused one, the user closes the dialog with a click or with Escape.
+  for (const kind of ["click", "close"]) {
+    document.addEventListener(kind, ({ target }) => {
+      const key = target.closest?.("[data-deletes]")?.closest(".panel").dataset.loadedKey;
+      tables().forEach((table) => table.webetcdDeletes?.(key ?? null));
+    }, true);
+  }
 
   let pointedAt = -Infinity;
   window.addEventListener("pointerdown", () => { pointedAt = performance.now(); }, true);
@@ -99,8 +100,8 @@
     let activeKey = null;
     // The current row was deleted, and no other row takes its place until the user chooses one.
     // The table of a folder that was emptied and filled again starts so.
-    let isGone = held?.isConnected === false && held.dataset.prefix === box.dataset.prefix;
-    // The key whose deletion the user has confirmed. The next row does take its place.
+    let isGone = Boolean(held?.webetcdGo) && !held.isConnected && held.dataset.prefix === box.dataset.prefix;
+    // The key whose deletion the user has confirmed.
     let deletedKey = null;
     let settling = 0;
     let typed = "";

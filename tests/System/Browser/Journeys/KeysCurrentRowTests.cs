@@ -13,7 +13,6 @@ namespace WebEtcd.SystemTests.Browser.Journeys;
 public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
 {
     private const int Steps = 60;
-    private const string TwoLines = "min: 2\nmax: 20";
 
     public static TheoryData<int> Seeds => [.. SeedRange.Of("WEBETCD_ROW_SEEDS", 2)];
 
@@ -27,7 +26,7 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
         Random random = new(seed);
         for (int i = 0; i < 8; i++)
         {
-            await table.PutAsync($"app/k{i}5", i % 3 == 0 ? TwoLines : "v");
+            await table.PutAsync($"app/k{i}5", i % 3 == 0 ? "two\nlines" : "v");
         }
 
         // In the order of the last change, every write moves rows.
@@ -39,7 +38,7 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
             TestContext.Current.TestOutputHelper?.WriteLine($"step {step}: kind {kind}, {key}, current {table.Current}");
             await (kind switch
             {
-                0 or 1 => table.PutAsync($"app/k{random.Next(9)}{random.Next(2)}", random.Next(3) == 0 ? TwoLines : $"other{step}"),
+                0 or 1 => table.PutAsync($"app/k{random.Next(9)}{random.Next(2)}", random.Next(3) == 0 ? $"other\n{step}" : $"other{step}"),
                 2 => table.DeleteAsOtherAsync(random.Next(2) == 0 ? table.Current ?? key : key),
                 3 or 4 => table.ClickAsync(key, random.Next(1, 5)),
                 5 => table.MoveAsync(isDown: random.Next(2) == 0),
@@ -59,7 +58,7 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address, 1920, 1200);
         Table table = new(node, window.Page);
         await table.PutAsync("app/a", "1");
-        await table.PutAsync("app/b", TwoLines);
+        await table.PutAsync("app/b", "two\nlines");
         await table.OpenAsync(window, "");
         Func<Task>[] steps =
         [
@@ -117,6 +116,11 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
               .filter(row => getComputedStyle(row).outlineStyle !== "none").map(row => row.dataset.key).join()
             """;
 
+        private const string Rows = """
+            () => [...document.querySelectorAll("tr[data-row]")]
+              .map(row => `${row.dataset.key}=${row.cells[2].textContent.trim()} ${row.matches(".keytable__row--picked")}`).sort().join()
+            """;
+
         private readonly SortedDictionary<string, string> _values = new(StringComparer.Ordinal);
         private readonly SortedSet<string> _ticked = new(StringComparer.Ordinal);
         private string? _lastTicked;
@@ -147,9 +151,11 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
         /// <param name="column">1 for Name, 2 for Value, 3 for Changed, 4 for Size.</param>
         public async Task ClickAsync(string key, int column)
         {
-            await Row(key).Locator("td").Nth(column).ClickAsync();
+            // Beside an open key the last columns are hidden, and the edge of the row takes their place.
+            ILocator cell = Row(key).Locator("td").Nth(column);
+            await (await cell.IsVisibleAsync() ? cell.ClickAsync() : Row(key).ClickAsync(new() { Position = new() { X = 4, Y = 4 } }));
             Current = key;
-            if (column == 2 && _values[key] != TwoLines)
+            if (column == 2 && IsEditedInRow(key))
             {
                 await Expect(Row(key).Locator(".rowedit__input")).ToBeFocusedAsync();
                 await page.Keyboard.PressAsync("Escape");
@@ -193,7 +199,7 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
                 return;
             }
 
-            bool isInRow = _values[key] != TwoLines;
+            bool isInRow = IsEditedInRow(key);
             await Expect(page.Locator(isInRow ? ".rowedit__input" : "textarea[name=value]")).ToBeFocusedAsync();
             await page.WaitForFunctionAsync("() => !webetcdWait.isWaiting()");
             await page.Keyboard.PressAsync("Control+a");
@@ -253,16 +259,9 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
             JsonArray stored = JsonNode.Parse(await http.GetStringAsync(new Uri("/api/v1/keys/app/?prefix", UriKind.Relative)))!["keys"]!.AsArray();
             Assert.Equal(_values, stored.Select(entry => KeyValuePair.Create((string)entry!["key"]!, (string)entry["value"]!)));
 
-            await Expect(page.Locator("tr[data-row]")).ToHaveCountAsync(_values.Count);
-            foreach (JsonNode? entry in stored)
-            {
-                string shown = (string)entry!["value"]! == TwoLines
-                    ? ".keytable__editable:not([data-text]) .entry__value"
-                    : $"[data-revision='{entry["revision"]}']";
-                await Expect(Row((string)entry["key"]!).Locator(shown)).ToBeAttachedAsync();
-            }
-
-            await Expect(page.Locator(".keytable__row--picked")).ToHaveCountAsync(_ticked.Count);
+            string rows = string.Join(',', _values.Select(
+                entry => $"{entry.Key}={entry.Value.Replace('\n', ' ')} {(_ticked.Contains(entry.Key) ? "true" : "false")}"));
+            await Eventually.TrueAsync($"the rows {rows}", async () => await page.EvaluateAsync<string>(Rows) == rows);
             Assert.Equal(_ticked, (await KeysOfAsync("tr[data-row]:has(:checked)")).Order(StringComparer.Ordinal));
             await Eventually.TrueAsync($"the mark on “{Current}”", async () => await page.EvaluateAsync<string>(Marked) == (Current ?? ""));
         }
@@ -287,6 +286,8 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
             _ticked.Remove(key);
             Current = Current == key ? null : Current;
         }
+
+        private bool IsEditedInRow(string key) => !_values[key].Contains('\n', StringComparison.Ordinal);
 
         private ILocator Row(string key) => page.Locator($"tr[data-key='{key}']");
 
