@@ -12,7 +12,7 @@ public abstract class ClusterTest : IAsyncDisposable
     private const string Crash = "Unhandled exception.";
     private readonly List<ServerCluster> _clusters = [];
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         foreach (ServerCluster cluster in _clusters)
         {

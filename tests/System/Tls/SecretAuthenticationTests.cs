@@ -14,8 +14,13 @@ public sealed class SecretAuthenticationTests
         }
         webetcd tls init secrets || exit 1
 
-        webetcd --tls-secret-file secrets/secret.pem --advertise-client-urls https://n1:2379 >node.log 2>&1
-        [ $? = 1 ] || fail 'the node has served without authentication'
+        webetcd --tls-secret-file secrets/secret.pem --advertise-client-urls https://n1:2379 >node.log 2>&1 &
+        while kill -0 $! 2>/dev/null; do
+          [ "$(status /api/v1/keys)" != 200 ] || fail 'the node serves without authentication'
+          sleep 0.2
+        done
+        wait $!
+        [ $? = 1 ] || fail 'the node has not ended with code 1'
         grep '^webetcd: Authentication is off.*--root-password-file' node.log || fail 'the refusal does not name the flag'
 
         serve --root-password-file secrets/root.password

@@ -32,14 +32,27 @@ internal sealed class TestAuthority : IDisposable
 
     public TestCertificate IssueFor(X500DistinguishedName subject, string fileName, TimeSpan? validFor = null, string hostName = "localhost", bool isForLoopback = true)
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddDnsName(hostName);
         if (isForLoopback)
         {
             names.AddIpAddress(IPAddress.Loopback);
         }
+        return Sign(subject, fileName, validFor, names);
+    }
+
+    /// <summary>Issues a certificate without host names, which a node can compare with an address without DNS.</summary>
+    public TestCertificate IssueForAddress(string commonName, IPAddress address)
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(address);
+        return Sign(new X500DistinguishedName($"CN={commonName}"), commonName, validFor: null, names);
+    }
+
+    private TestCertificate Sign(X500DistinguishedName subject, string fileName, TimeSpan? validFor, SubjectAlternativeNameBuilder names)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")], false));
         byte[] serial = RandomNumberGenerator.GetBytes(12);

@@ -59,6 +59,9 @@ public sealed class S3Server : IAsyncDisposable
     /// <summary>Every request as method, path and query, with the prefix "unsigned " when it was not signed.</summary>
     public ConcurrentQueue<string> Requests { get; } = new();
 
+    /// <summary>Its keys are the regions for which requests were signed.</summary>
+    public ConcurrentDictionary<string, bool> Regions { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Number of objects on one page of a list.</summary>
     public int PageSize { get; set; } = 1000;
 
@@ -98,6 +101,12 @@ public sealed class S3Server : IAsyncDisposable
         bool isSigned = HeaderOf(request, "Authorization")?.StartsWith($"AWS4-HMAC-SHA256 Credential={KeyId}/", StringComparison.Ordinal) == true;
         string line = $"{(isSigned ? "" : "unsigned ")}{request.Method} {UrlOf(request).PathAndQuery}";
         Requests.Enqueue(line);
+        if (isSigned)
+        {
+            // The credential is KEY/DATE/REGION/s3/aws4_request.
+            Regions[HeaderOf(request, "Authorization")!.Split('/')[2]] = true;
+        }
+
         S3Fault? fault = Fault(line);
         await (fault?.Until ?? Task.CompletedTask);
         if (fault is { Status: > 0 })

@@ -1,0 +1,61 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using WebEtcd.SystemTests.Harness;
+
+namespace WebEtcd.SystemTests.FlagEffects;
+
+/// <summary>The flags of the dashboard, as far as its prerendered pages show them.</summary>
+public sealed class DashboardFlagTests : FlagTest
+{
+    [Fact]
+    public async Task Pages_the_sign_in_form_and_the_view_have_the_name_and_colour_of_the_cluster()
+    {
+        const string Tag = """(?s)class="cluster-tag" data-color="red">.{0,200}>shop<""";
+        string[] flags = ["--cluster-name=shop", "--cluster-color=red"];
+        ClusterMember node = await StartNodeAsync(flags);
+        string overview = (await node.GetAsync("/ui")).Text;
+        JsonNode view = (await node.ReadViewAsync())["members"]![0]!;
+        await node.TerminateAsync();
+
+        node.Launch([.. flags, $"--root-password-file={WriteFile("root.password", "secret")}", "--bcrypt-cost=4"]);
+        await node.WaitHealthyAsync();
+        await Eventually.TrueAsync("authentication", async () => !(await node.GetAsync("/api/v1/keys")).IsOk);
+
+        Assert.Equal(("shop", "red"), ((string?)view["clusterName"], (string?)view["clusterColor"]));
+        Assert.Matches(Tag, overview);
+        Assert.Matches(Tag, (await node.GetAsync("/ui/login")).Text);
+    }
+
+    [Fact]
+    public async Task A_read_only_dashboard_says_so_and_masks_values_that_the_APIs_return()
+    {
+        ClusterMember node = await StartNodeAsync("--dashboard=read-only", "--ui-mask-prefix=hidden/");
+        await node.PutAsync("hidden/a", "the masked value");
+        await node.PutAsync("open/a", "the open value");
+
+        AssertHas("This dashboard is read-only", (await node.GetAsync("/ui/keys")).Text);
+        foreach (string page in (string[])["/ui/keys?key=", "/ui/value?key="])
+        {
+            AssertHas("the open value", (await node.GetAsync(page + "open/a")).Text);
+            AssertLacks("the masked value", (await node.GetAsync(page + "hidden/a")).Text);
+        }
+
+        Assert.Equal("the masked value", (await node.GetAsync("/api/v1/keys/hidden/a")).Text);
+    }
+
+    [Theory]
+    [InlineData("--dashboard=on", HttpStatusCode.OK, true)]
+    [InlineData("--dashboard=off", HttpStatusCode.NotFound, false)]
+    [InlineData("--history-size=0", HttpStatusCode.OK, false)]
+    public async Task Pages_and_their_archive_can_be_turned_off(string flag, HttpStatusCode ofPage, bool hasArchive)
+    {
+        ClusterMember node = await StartNodeAsync(flag);
+
+        Assert.Equal(ofPage, (await node.GetAsync("/ui")).Status);
+
+        // A node writes its archive at the latest when it stops.
+        await node.TerminateAsync();
+        string archive = Path.Combine(node.DataDirectory, "member", "store-history");
+        Assert.Equal(hasArchive, Directory.Exists(archive) && Directory.GetFiles(archive).Length > 0);
+    }
+}
