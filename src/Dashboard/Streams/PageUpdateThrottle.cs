@@ -36,8 +36,7 @@ internal sealed class PageUpdateThrottle(TimeProvider time) : IDisposable
                 await Task.WhenAny(updateTask, Task.Delay(MaxTurn, time, CancellationToken.None));
             }
 
-            // The cost of an update that outlasts its turn is not known.
-            pause = Pauses.After(time.GetElapsedTime(startedAt), usesSpareTime: isBehind && updateTask.IsCompleted && Load.IsLow);
+            pause = Pauses.After(time.GetElapsedTime(startedAt), usesSpareTime: isBehind && Load.IsLow);
         }
         finally
         {
