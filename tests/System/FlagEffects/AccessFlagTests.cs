@@ -11,7 +11,6 @@ namespace WebEtcd.SystemTests.FlagEffects;
 /// <summary>The flags that decide who reaches a node, and as whom.</summary>
 public sealed class AccessFlagTests : FlagTest
 {
-    private const string Password = "a long password";
     private const string Range = """{"key":"YQ=="}""";
     private const string Negotiate = "/hubs/cluster/negotiate?negotiateVersion=1";
 
@@ -20,11 +19,11 @@ public sealed class AccessFlagTests : FlagTest
     {
         string key = WriteFile("token.key", new string('k', 32));
         ClusterMember node = await StartNodeAsync(
-            $"--root-password-file={WriteFile("root.password", Password)}", "--bcrypt-cost=5", $"--auth-token=jwt,sign-method=HS256,priv-key={key},ttl=10h");
+            $"--root-password-file={WriteRootPassword()}", "--bcrypt-cost=5", $"--auth-token=jwt,sign-method=HS256,priv-key={key},ttl=10h");
 
         string token = await Eventually.GetAsync("a login", async () =>
-            await node.PostAsync("/v3/auth/authenticate", $$"""{"name":"root","password":"{{Password}}"}""") is { IsOk: true } login
-                ? (string?)login.Json["token"]
+            await node.PostAsync("/v3/auth/authenticate", """{"name":"root","password":"secret"}""") is { IsOk: true } login
+                ? (string?)login.ReadJson()["token"]
                 : null);
 
         Assert.Equal(HttpStatusCode.Unauthorized, (await node.GetAsync("/api/v1/keys")).Status);
@@ -82,7 +81,7 @@ public sealed class AccessFlagTests : FlagTest
         await node.Process.Http.CallAsync(HttpMethod.Put, "/api/v1/keys/a", "direct", Forwarded);
         await proxy.CallAsync(HttpMethod.Put, "/api/v1/keys/a", "forwarded", Forwarded);
 
-        JsonArray changes = (await node.GetAsync("/api/v1/changes")).Json["changes"]!.AsArray();
+        JsonArray changes = (await node.GetAsync("/api/v1/changes")).ReadJson()["changes"]!.AsArray();
         Assert.Equal(["192.0.2.7", "127.0.0.1"], changes.Select(change => (string?)change!["address"]));
         AssertHas("""<base href="/etcd/" />""", (await node.GetAsync("/etcd/ui")).Text);
     }

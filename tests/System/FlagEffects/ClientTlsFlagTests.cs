@@ -57,7 +57,7 @@ public sealed class ClientTlsFlagTests : TlsFlagTest
     [Fact]
     public async Task A_required_certificate_names_the_user()
     {
-        string password = WriteFile("root.password", "a long password");
+        string password = WriteRootPassword();
         await StartWithClientTlsAsync("--auto-tls", $"--trusted-ca-file={Authority.File}", "--client-cert-auth", $"--root-password-file={password}");
         using var root = new EtcdClient($"https://127.0.0.1:{ClientPort}", new TlsOffer(Authority.Issue("root")).ForClient());
         using var other = new EtcdClient($"https://127.0.0.1:{ClientPort}", new TlsOffer(Authority.Issue("other")).ForClient());

@@ -17,9 +17,9 @@ public sealed class DashboardFlagTests : FlagTest
         JsonNode view = (await node.ReadViewAsync())["members"]![0]!;
         await node.TerminateAsync();
 
-        node.Launch([.. flags, $"--root-password-file={WriteFile("root.password", "secret")}", "--bcrypt-cost=4"]);
+        node.Launch([.. flags, $"--root-password-file={WriteRootPassword()}"]);
         await node.WaitHealthyAsync();
-        await Eventually.TrueAsync("authentication", async () => !(await node.GetAsync("/api/v1/keys")).IsOk);
+        await AwaitAuthenticationAsync(node);
 
         Assert.Equal(("shop", "red"), ((string?)view["clusterName"], (string?)view["clusterColor"]));
         Assert.Matches(Tag, overview);
@@ -36,8 +36,8 @@ public sealed class DashboardFlagTests : FlagTest
         AssertHas("This dashboard is read-only", (await node.GetAsync("/ui/keys")).Text);
         foreach (string page in (string[])["/ui/keys?key=", "/ui/value?key="])
         {
-            AssertHas("the open value", (await node.GetAsync(page + "open/a")).Text);
-            AssertLacks("the masked value", (await node.GetAsync(page + "hidden/a")).Text);
+            await AwaitPageAsync(node, page + "open/a", "the open value");
+            AssertLacks("the masked value", await AwaitPageAsync(node, page + "hidden/a", "masked"));
         }
 
         Assert.Equal("the masked value", (await node.GetAsync("/api/v1/keys/hidden/a")).Text);
@@ -58,4 +58,8 @@ public sealed class DashboardFlagTests : FlagTest
         string archive = Path.Combine(node.DataDirectory, "member", "store-history");
         Assert.Equal(hasArchive, Directory.Exists(archive) && Directory.GetFiles(archive).Length > 0);
     }
+
+    /// <summary>A read can time out on a busy machine, and the page then shows an error.</summary>
+    private static Task<string> AwaitPageAsync(ClusterMember node, string url, string text) => Eventually.GetAsync($"'{text}' at {url}", async () =>
+        (await node.GetAsync(url)).Text is var page && page.Contains(text, StringComparison.Ordinal) ? page : null);
 }

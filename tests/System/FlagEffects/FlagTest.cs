@@ -14,6 +14,12 @@ public abstract class FlagTest : ClusterTest
 {
     private protected static readonly TimeSpan Deadline = Eventually.Deadline;
 
+    /// <summary>The header with the login of <see cref="WriteRootPassword"/>.</summary>
+    private protected static readonly string AsRoot = "Authorization: Basic " + Convert.ToBase64String("root:secret"u8);
+
+    /// <summary>A sole voter campaigns at once, so this only gives its requests more time on a busy machine.</summary>
+    private const string LongTimeout = "--election-timeout=25000";
+
     /// <summary>For the files that flags name.</summary>
     private protected TestDirectory Files { get; } = new();
 
@@ -25,13 +31,13 @@ public abstract class FlagTest : ClusterTest
     }
 
     private protected ServerCluster Prepare(int size, params string[] flags) =>
-        Prepare(new ClusterOptions { Program = ServerProgram.WebEtcd(), Size = size, Flags = flags });
+        Prepare(new ClusterOptions { Program = ServerProgram.WebEtcd(), Size = size, Flags = size == 1 ? [LongTimeout, .. flags] : flags });
 
     private protected Task<ClusterMember> StartNodeAsync(params string[] flags) => StartNodeAsync(ServerProgram.WebEtcd(), flags);
 
     private protected async Task<ClusterMember> StartNodeAsync(ServerProgram program, params string[] flags)
     {
-        ServerCluster cluster = Prepare(new ClusterOptions { Program = program, Size = 1, Flags = flags });
+        ServerCluster cluster = Prepare(new ClusterOptions { Program = program, Size = 1, Flags = [LongTimeout, .. flags] });
         ClusterMember node = cluster.Members[0];
         cluster.Launch(node);
         await node.WaitHealthyAsync();
@@ -43,6 +49,12 @@ public abstract class FlagTest : ClusterTest
         File.WriteAllText(Files[name], text);
         return Files[name];
     }
+
+    private protected string WriteRootPassword() => WriteFile("root.password", "secret");
+
+    /// <summary>A node turns authentication on once it has a quorum, which may be after its port has opened.</summary>
+    private protected static Task AwaitAuthenticationAsync(ClusterMember node) =>
+        Eventually.TrueAsync("authentication", async () => (await node.GetAsync("/api/v1/keys")).Status == HttpStatusCode.Unauthorized);
 
     /// <summary>Starts the program through another one, such as <c>env</c>.</summary>
     private protected static ServerProgram StartedBy(string file, params string[] arguments)
@@ -60,17 +72,14 @@ public abstract class FlagTest : ClusterTest
 
 internal sealed record HttpAnswer(HttpStatusCode Status, string Text, string? AllowedOrigin)
 {
-    /// <summary>The body; fails the test unless the request has succeeded.</summary>
-    public JsonNode Json
-    {
-        get
-        {
-            Assert.True(IsOk, $"{Status}: {Text}");
-            return JsonNode.Parse(Text)!;
-        }
-    }
-
     public bool IsOk => (int)Status is >= 200 and < 300;
+
+    /// <summary>Fails the test unless the request has succeeded.</summary>
+    public JsonNode ReadJson()
+    {
+        Assert.True(IsOk, $"{Status}: {Text}");
+        return JsonNode.Parse(Text)!;
+    }
 }
 
 /// <summary>Short forms of the requests with which the tests of flags look at a node.</summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json.Nodes;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Tls;
@@ -13,13 +12,12 @@ public sealed class FollowFlagTests : TlsFlagTest
     [InlineData(false)]
     public async Task A_standby_reads_a_source_that_needs_a_certificate_and_a_login(bool hasPasswordFile)
     {
-        string password = WriteFile("root.password", "secret");
-        string root = "Authorization: Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes("root:secret"));
+        string password = WriteRootPassword();
         ClusterMember source = await StartWithClientTlsAsync(
             $"--cert-file={Own.CertFile}", $"--key-file={Own.KeyFile}", $"--trusted-ca-file={Authority.File}",
             $"--root-password-file={password}", "--bcrypt-cost=4");
-        await Eventually.TrueAsync("authentication", async () => !(await source.GetAsync("/api/v1/keys")).IsOk);
-        Assert.True((await source.Process.Http.CallAsync(HttpMethod.Put, "/api/v1/keys/a", "copied", root)).IsOk);
+        await AwaitAuthenticationAsync(source);
+        Assert.True((await source.Process.Http.CallAsync(HttpMethod.Put, "/api/v1/keys/a", "copied", AsRoot)).IsOk);
         TestCertificate certificate = Authority.Issue("standby");
         string[] login = hasPasswordFile ? ["--follow-user=root", $"--follow-password-file={password}"] : ["--follow-user=root:secret"];
 
@@ -29,7 +27,7 @@ public sealed class FollowFlagTests : TlsFlagTest
             $"--follow-cert-file={certificate.CertFile}", $"--follow-key-file={certificate.KeyFile}", .. login,
         ]);
 
-        await Eventually.TrueAsync("the key at the standby", async () => (await standby.GetAsync("/api/v1/keys/a", root)).Text == "copied");
+        await Eventually.TrueAsync("the key at the standby", async () => (await standby.GetAsync("/api/v1/keys/a", AsRoot)).Text == "copied");
     }
 
     [Fact]
@@ -66,7 +64,7 @@ public sealed class FollowFlagTests : TlsFlagTest
         Assert.Null(await FindComparisonAsync(standby));
     }
 
-    private static async Task<JsonNode?> FindComparisonAsync(ClusterMember standby) => (await standby.GetAsync("/api/v1/follow")).Json["lastComparison"];
+    private static async Task<JsonNode?> FindComparisonAsync(ClusterMember standby) => (await standby.GetAsync("/api/v1/follow")).ReadJson()["lastComparison"];
 
     private static async Task AwaitCopyAsync(ClusterMember source, ClusterMember standby)
     {

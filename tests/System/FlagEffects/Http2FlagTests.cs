@@ -55,11 +55,13 @@ public sealed class Http2FlagTests : FlagTest
 
         for (int i = 0; i < 2; i++)
         {
-            await using Connection atShort = await connectToShort();
-            while (await atShort.ReadSignalAsync() != Signal.End)
+            // On a busy machine, the connection can end before the test has read its settings.
+            await Assert.ThrowsAnyAsync<IOException>(async () =>
             {
-                // The ping gets no answer.
-            }
+                await using Connection atShort = await connectToShort();
+                Assert.Equal(Signal.Ping, await atShort.ReadSignalAsync());
+                await atShort.ReadSignalAsync();
+            });
         }
 
         Assert.Equal(Signal.Pong, await atLong.PingAsync());
@@ -79,7 +81,6 @@ public sealed class Http2FlagTests : FlagTest
     {
         Ping,
         Pong,
-        End,
     }
 
     /// <summary>An HTTP/2 connection that makes no request and answers no ping.</summary>
@@ -118,21 +119,15 @@ public sealed class Http2FlagTests : FlagTest
             return await ReadSignalAsync();
         }
 
+        /// <exception cref="IOException">The node has closed the connection.</exception>
         public async Task<Signal> ReadSignalAsync()
         {
-            try
+            while (true)
             {
-                while (true)
+                if (await ReadFrameAsync() is (Ping, byte flags, _))
                 {
-                    if (await ReadFrameAsync() is (Ping, byte flags, _))
-                    {
-                        return flags == Ack ? Signal.Pong : Signal.Ping;
-                    }
+                    return flags == Ack ? Signal.Pong : Signal.Ping;
                 }
-            }
-            catch (IOException)
-            {
-                return Signal.End;
             }
         }
 

@@ -15,10 +15,9 @@ public sealed class LimitFlagTests : FlagTest
     [Fact]
     public async Task Each_API_takes_a_request_up_to_a_raised_limit()
     {
-        // A busy machine needs long for these requests, and the election timeout extends their time limit.
-        ClusterMember node = await StartNodeAsync("--max-request-bytes=16000000", "--election-timeout=30000");
+        ClusterMember node = await StartNodeAsync("--max-request-bytes=16000000");
 
-        // The body of a REST transaction may have several characters for each byte of the limit.
+        // With the default limit, the body of a REST transaction can already have several megabytes.
         Assert.All(await PutThroughEachApiAsync(node, bytes: 12_000_000), result => Assert.True(result.IsOk, result.ToString()));
     }
 
@@ -31,7 +30,7 @@ public sealed class LimitFlagTests : FlagTest
         Assert.All(await PutThroughEachApiAsync(node, bytes: 51_000), result => Assert.False(result.IsOk, result.ToString()));
 
         string file = JsonSerializer.Serialize(Enumerable.Range(0, 20).ToDictionary(i => $"bulk/{i}", _ => new string('v', 10_000)));
-        Assert.Equal(20, (int)(await node.PostAsync("/api/v1/import", file)).Json["written"]!);
+        Assert.Equal(20, (int)(await node.PostAsync("/api/v1/import", file)).ReadJson()["written"]!);
     }
 
     [Fact]

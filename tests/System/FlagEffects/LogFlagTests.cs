@@ -68,21 +68,24 @@ public sealed class LogFlagTests : TlsFlagTest
     [Fact]
     public async Task No_address_is_kept_with_a_change_a_token_or_a_line_of_the_audit_log()
     {
-        const string Root = "Authorization: Basic cm9vdDpzZWNyZXQ=";
         ClusterMember node = await StartWithClientTlsAsync(
-            "--origin-addresses=false", $"--audit-log={Files["audit.log"]}", $"--root-password-file={WriteFile("root.password", "secret")}",
-            "--bcrypt-cost=4", "--auto-tls", $"--trusted-ca-file={Authority.File}");
-        await Eventually.TrueAsync("authentication", async () => !(await node.GetAsync("/api/v1/keys")).IsOk);
-        string token = (string)(await node.PostAsync("/api/v1/tokens", """{"name":"deploy","expires":"1d"}""", Root)).Json["token"]!;
+            "--origin-addresses=false", $"--audit-log={Files["audit.log"]}", $"--root-password-file={WriteRootPassword()}",
+            "--auto-tls", $"--trusted-ca-file={Authority.File}");
+        await AwaitAuthenticationAsync(node);
+        string token = (string)(await node.PostAsync("/api/v1/tokens", """{"name":"deploy","expires":"1d"}""", AsRoot)).ReadJson()["token"]!;
 
         await node.Process.Http.CallAsync(HttpMethod.Put, "/api/v1/keys/a", "value", $"Authorization: Bearer {token}");
-        await ClientPlaces[0].AssertRefusesAsync(new TlsOffer(Stranger.Issue("foreign")));
+        await Eventually.TrueAsync("a rejected certificate in the audit log", async () =>
+        {
+            await ClientPlaces[0].AssertRefusesAsync(new TlsOffer(Stranger.Issue("foreign")));
+            return (await File.ReadAllTextAsync(Files["audit.log"])).Contains("BadCertificate", StringComparison.Ordinal);
+        });
 
-        string changes = (await node.GetAsync("/api/v1/changes", Root)).Text;
-        string tokens = (await node.GetAsync("/api/v1/tokens", Root)).Text;
+        string changes = (await node.GetAsync("/api/v1/changes", AsRoot)).Text;
+        string tokens = (await node.GetAsync("/api/v1/tokens", AsRoot)).Text;
         await node.TerminateAsync();
         string audit = await File.ReadAllTextAsync(Files["audit.log"]);
-        foreach ((string text, string proof) in new[] { (changes, "\"way\""), (tokens, "\"lastUsed\""), (audit, "Put"), (audit, "Handshake") })
+        foreach ((string text, string proof) in new[] { (changes, "\"way\""), (tokens, "\"lastUsed\""), (audit, "Put") })
         {
             AssertHas(proof, text);
             AssertLacks("127.0.0.1", text);

@@ -48,10 +48,12 @@ public sealed class MonitoringFlagTests : FlagTest
         await using WebApplication receiver = await StartReceiverAsync();
         ClusterMember node = await StartNodeAsync($"--notify-url={receiver.Urls.Single()}/hook", "--notify-format=discord", "--cluster-name=shop");
 
-        await node.PostAsync("/api/v1/notify-test", body: null);
+        string message = await Eventually.GetAsync("the test message", async () =>
+        {
+            await node.PostAsync("/api/v1/notify-test", body: null);
+            return _received.FirstOrDefault(body => body.Contains("Test message", StringComparison.Ordinal));
+        });
 
-        string message = await Eventually.GetAsync("the test message", () => Task.FromResult(
-            _received.FirstOrDefault(body => body.Contains("Test message", StringComparison.Ordinal))));
         Assert.StartsWith("`shop` Test message", (string?)JsonNode.Parse(message)!["content"], StringComparison.Ordinal);
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using WebEtcd.SystemTests.Client;
@@ -15,19 +14,20 @@ public sealed class RaftFlagTests : FlagTest
         // No number of default ticks is a multiple of this one.
         const int TickMs = 701;
         const int TimeoutMs = 5 * TickMs;
-        var sinceLaunch = Stopwatch.StartNew();
 
         ClusterMember node = await StartNodeAsync(
             $"--heartbeat-interval={TickMs}", $"--election-timeout={TimeoutMs}", "--initial-election-tick-advance=false", "--pre-vote=false");
 
-        // A lower limit holds under any load.
-        Assert.True(sinceLaunch.ElapsedMilliseconds >= TimeoutMs - TickMs, $"a leader after only {sinceLaunch.ElapsedMilliseconds} ms");
-        JsonNode campaign = await Eventually.GetAsync("the campaign among the events", async () =>
-            (await node.ReadViewAsync())["recentEvents"]!.AsArray().FirstOrDefault(item => (string?)item!["kind"] == "campaignStarted"));
+        JsonNode start = await FindEventAsync(node, "nodeStarted");
+        JsonNode campaign = await FindEventAsync(node, "campaignStarted");
         Assert.Equal(("electionTimeout", false), ((string?)campaign["reason"], (bool)campaign["isPreVote"]!));
         long silenceMs = (long)TimeSpan.Parse((string)campaign["duration"]!, CultureInfo.InvariantCulture).TotalMilliseconds;
         Assert.InRange(silenceMs, TimeoutMs, 2 * TimeoutMs);
         Assert.Equal(0, silenceMs % TickMs);
+
+        // The node counts ticks, so only the clock shows their length. No load makes a wait shorter.
+        TimeSpan wait = (DateTimeOffset)campaign["at"]! - (DateTimeOffset)start["at"]!;
+        Assert.True(wait.TotalMilliseconds > TimeoutMs / 2, $"a campaign after only {wait}");
 
         // The shortest lease lasts one and a half election timeouts.
         Assert.Equal(6, (await node.Client.LeaseGrantAsync(seconds: 1)).Value.TTL);
@@ -37,6 +37,9 @@ public sealed class RaftFlagTests : FlagTest
     [Fact]
     public Task A_distant_leader_stays_because_handovers_are_off() =>
         Task.WhenAll(AssertStaysAsync("--slow-disk-handover=false"), AssertStaysAsync("--auto-leader-moves=false"));
+
+    private static Task<JsonNode> FindEventAsync(ClusterMember node, string kind) => Eventually.GetAsync($"the event {kind}", async () =>
+        (await node.ReadViewAsync())["recentEvents"]!.AsArray().FirstOrDefault(item => (string?)item!["kind"] == kind));
 
     private async Task AssertStaysAsync(string flag)
     {

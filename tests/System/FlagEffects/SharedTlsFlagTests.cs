@@ -3,17 +3,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Tls;
+using static System.Security.Authentication.SslProtocols;
 
 namespace WebEtcd.SystemTests.FlagEffects;
 
 /// <summary>The TLS flags that govern all ports, and the connections to other members.</summary>
 public sealed class SharedTlsFlagTests : TlsFlagTest
 {
-#pragma warning disable CA5398 // The versions are what is tested.
-    private const SslProtocols Tls12 = SslProtocols.Tls12;
-    private const SslProtocols Tls13 = SslProtocols.Tls13;
-#pragma warning restore CA5398
-
     [Theory]
     [InlineData("--tls-min-version=TLS1.3", Tls13, Tls12)]
     [InlineData("--tls-max-version=TLS1.2", Tls12, Tls13)]
