@@ -32,7 +32,8 @@ internal static class BuildsPart
         {
             await pages.OpenMoreAsync(count);
             await Task.Delay(TimeSpan.FromSeconds(options.WarmupSeconds));
-            (double before, var clock) = (server.CpuSeconds, Stopwatch.StartNew());
+            double before = server.CpuSeconds;
+            var clock = Stopwatch.StartNew();
             await Task.Delay(TimeSpan.FromSeconds(options.Seconds));
             figures.Add(new Figure($"idle store, {count} open: CPU, ms/s", 1000 * (server.CpuSeconds - before) / clock.Elapsed.TotalSeconds, 0));
         }

@@ -1,10 +1,7 @@
 using System.Collections;
-using System.Text;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Dashboard;
-using WebEtcd.Dashboard.Calls;
 using WebEtcd.Http2;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Api;
 using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.ClientPort;
@@ -16,10 +13,7 @@ using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
 using WebEtcd.Node.Reports;
-using WebEtcd.Node.Security;
-using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Memory;
-using WebEtcd.Shared.Values;
 using WebEtcd.Storage;
 
 namespace WebEtcd.Node.Hosting;

@@ -79,7 +79,7 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
         {
             await Patience.UntilAsync(() => !FullBackups.IsBusy);
             await StepAsync();
-            var state = Backup.State;
+            ContinuousBackupState state = Backup.State;
             Assert.Null(state.Problem);
             (bool, bool, long) reached = (state.AwaitsFullBackup, state.UnsavedTime != TimeSpan.Zero, state.UncheckedFiles);
             if (reached == default)

@@ -12,7 +12,6 @@ using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Tests.Rest;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Memory;

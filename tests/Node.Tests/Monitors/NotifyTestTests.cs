@@ -6,13 +6,10 @@ using WebEtcd.Cli;
 using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Rest;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
-using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Tests.Monitors;
 

@@ -10,11 +10,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Cli;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest;
-using WebEtcd.Node.Memory;
-using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Security;
-using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
