@@ -102,7 +102,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("Escape");
         await page.GetByRole(AriaRole.Button, new() { Name = "etcdctl" }).ClickAsync();
         await Expect(page.Locator("dialog .command figcaption")).ToHaveTextAsync(["etcdctl", "link"]);
-        await Expect(page.Locator("dialog .command").Last).ToContainTextAsync(endpoint);
+        await Expect(page.Locator("dialog .command").First).ToContainTextAsync(endpoint);
         await window.GoAsync("ui/keys?find=image-17");
         await Expect(page.Locator(".hit__name")).ToHaveTextAsync(["web-17"]);
         await page.Locator(".nav__link:text-is('Changes and Watch')").ClickAsync();

@@ -3,6 +3,7 @@ using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
 using WebEtcd.SystemTests.Following;
+using WebEtcd.SystemTests.Harness;
 using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys.Forms;
@@ -46,9 +47,7 @@ public sealed class RepeatedSubmitJourneyTests(ChromiumFixture chromium)
         await using Window window = await OpenAsync(link, "/ui/txn?then=put%20k%20v");
         for (int runs = 1; runs <= 2; runs++)
         {
-            await EnterTwiceAsync(window.Page.Locator(".txn input[name=note]"));
-            await Expect(window.Page.Locator($"[role=status][data-result='{runs}']")).ToBeVisibleAsync();
-            Assert.Equal(runs, (int)(await GetAsync(node, "keys/k?prefix"))["keys"]![0]!["version"]!);
+            await WriteOnceAsync(node, window.Page.Locator(".txn input[name=note]"), $"[role=status][data-result='{runs}']", runs);
         }
     }
 
@@ -63,9 +62,20 @@ public sealed class RepeatedSubmitJourneyTests(ChromiumFixture chromium)
         await EnterTwiceAsync(page.Locator("input[name=trace-value]"));
         await Expect(page.Locator("main")).ToContainTextAsync("Enter the key to write.");
         await page.Locator("input[name=trace-key]").FillAsync("k");
-        await EnterTwiceAsync(page.Locator("input[name=trace-key]"));
-        await Expect(page.Locator(".trace__result")).ToBeVisibleAsync();
-        Assert.Equal(1, (int)(await GetAsync(node, "keys/k?prefix"))["keys"]![0]!["version"]!);
+        await WriteOnceAsync(node, page.Locator("input[name=trace-key]"), ".trace__result", version: 1);
+    }
+
+    /// <summary>Submits again when the node has written, while its answer is still on the link.</summary>
+    private static async Task WriteOnceAsync(RealNode node, ILocator field, string result, int version)
+    {
+        await field.PressAsync("Enter");
+        await Eventually.TrueAsync("the write", async () => await VersionAsync() == version);
+        await field.EvaluateAsync("(field, result) => document.querySelector(result) || field.form.requestSubmit()", result);
+        await Expect(field.Page.Locator(result)).ToBeVisibleAsync();
+        await field.Page.WaitForFunctionAsync(IsIdle);
+        Assert.Equal(version, await VersionAsync());
+
+        async Task<int> VersionAsync() => (int?)(await GetAsync(node, "keys/k?prefix"))["keys"]?.AsArray().FirstOrDefault()?["version"] ?? 0;
     }
 
     /// <summary>The page's clock stands still meanwhile, so that only an answer ends its wait.</summary>
