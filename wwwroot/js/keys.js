@@ -294,6 +294,11 @@
         }
       } else if (isEarly) {
         webetcdWait.ignore(event);
+        if (searches === 0) {
+          // The current row may have been scrolled out of the page. It returns for the next try.
+          reveal();
+          look();
+        }
       } else if (lacksRow) {
         event.preventDefault();
         webetcdMessages.say(noRow);

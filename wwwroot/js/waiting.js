@@ -100,14 +100,19 @@
   const isUnanswered = (form) => Boolean(form) && isWaiting() && wait.form === form;
 
   // It is dropped without the notice, whose advice to type it again would cause the second write.
+  // A submit button that becomes disabled leaves the focus on the body. A held Enter must not confirm the dialog that it has opened.
   const isRepeatedSubmit = ({ key, repeat, target }) => key === "Enter"
-    && (isUnanswered(target.form) || (repeat && target.matches?.("[data-answers] :is(input, [type=submit])")));
+    && (isUnanswered(target.matches?.("body, dialog") ? wait?.form : target.form)
+      || (repeat && target.matches?.("[data-answers] :is(input, [type=submit]), dialog .button--danger")));
+
+  // The action of a dialog can take long, as a compaction does.
+  const closesBusyDialog = ({ key }) => key === "Escape" && isWaiting() && Boolean(wait.form?.closest("dialog"));
 
   window.addEventListener("keydown", (event) => {
     if (event.key !== "Shift") {
       typedAt = /^\S$/u.test(event.key) && !event.ctrlKey && !event.metaKey ? performance.now() : -Infinity;
     }
-    if (!event.key || !isOfPage(event) || event.target.matches?.(independent)) {
+    if (!event.key || !isOfPage(event) || event.target.matches?.(independent) || closesBusyDialog(event)) {
       return;
     }
     isIgnoring &&= performance.now() - ignoredAt < pauseMs;

@@ -52,6 +52,25 @@ public sealed class KeysCurrentRowTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_shortcut_brings_back_the_current_row_that_was_scrolled_out_of_the_page()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await Parallel.ForAsync(0, 400, (number, _) => new ValueTask(node.PutAsync($"app/{number:d3}", "v")));
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui/keys?prefix=app/");
+        IPage page = window.Page;
+        ILocator current = page.Locator("tr[data-key='app/002'] .entry");
+        await current.FocusAsync();
+        await page.Locator(".keytable__box").EvaluateAsync("box => { box.scrollTop = box.scrollHeight; }");
+        await Expect(current).ToHaveCountAsync(0);
+        await Expect(page.Locator(".keytable__box")).ToBeFocusedAsync();
+
+        await page.Keyboard.PressAsync("F2");
+
+        await Expect(current).ToBeFocusedAsync();
+    }
+
+    [Fact]
     public async Task After_another_client_has_deleted_the_current_row_the_shortcuts_wait_for_a_new_choice()
     {
         await using RealNode node = await RealNode.StartAsync();

@@ -65,6 +65,72 @@ public sealed class RepeatedSubmitJourneyTests(ChromiumFixture chromium)
         await WriteOnceAsync(node, page.Locator("input[name=trace-key]"), ".trace__result", version: 1);
     }
 
+    [Fact]
+    public async Task A_second_Enter_does_not_confirm_the_deletion_of_a_prefix()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("app/a", "1");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.ShowAsync("/ui/txn?then=delete-prefix%20app/");
+        IPage page = window.Page;
+
+        await page.Locator(".txn input[name=note]").PressAsync("Enter");
+        await Expect(page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new() { Name = "Cancel" })).ToBeFocusedAsync();
+        await page.WaitForFunctionAsync(IsIdle);
+        await page.Keyboard.PressAsync("Enter");
+
+        await Expect(page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
+        Assert.Single((await GetAsync(node, "keys/app/?prefix"))["keys"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task A_held_Enter_does_not_confirm_the_deletion_that_it_has_asked_for_but_a_new_one_does()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("k", "1");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.ShowAsync("/ui/keys?key=k");
+        IPage page = window.Page;
+        await page.Locator("[popovertarget=key-menu]:not(#key-menu *)").ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Delete key…" }).FocusAsync();
+        await page.Keyboard.DownAsync("Enter");
+        await Expect(page.Locator("[data-deletes]")).ToBeFocusedAsync();
+        await page.WaitForFunctionAsync(IsIdle);
+
+        await page.Keyboard.DownAsync("Enter");
+        await page.Keyboard.UpAsync("Enter");
+        await page.WaitForFunctionAsync(IsIdle);
+        Assert.Single((await GetAsync(node, "keys/k?prefix"))["keys"]!.AsArray());
+
+        await page.Keyboard.PressAsync("Enter");
+        await Eventually.TrueAsync("the deletion", async () => (await GetAsync(node, "keys/k?prefix"))["keys"]!.AsArray().Count == 0);
+    }
+
+    [Fact]
+    public async Task Escape_closes_a_dialog_whose_form_is_waiting_for_its_answer()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.ShowAsync("/ui/keys");
+        IPage page = window.Page;
+
+        // No component handles this form, so it gets no answer.
+        await page.EvaluateAsync("""
+            () => {
+              const dialog = document.body.appendChild(Object.assign(document.createElement("dialog"), { id: "slow" }));
+              dialog.innerHTML = "<form data-answers='0'><input></form>";
+              dialog.addEventListener("submit", event => event.preventDefault());
+              dialog.showModal();
+            }
+            """);
+        await page.Keyboard.PressAsync("Enter");
+        Assert.True(await page.EvaluateAsync<bool>("() => webetcdWait.isWaiting()"));
+
+        await page.Keyboard.PressAsync("Escape");
+
+        Assert.False(await page.EvaluateAsync<bool>("() => document.getElementById('slow').open"));
+    }
+
     /// <summary>Submits again when the node has written, while its answer is still on the link.</summary>
     private static async Task WriteOnceAsync(RealNode node, ILocator field, string result, int version)
     {
