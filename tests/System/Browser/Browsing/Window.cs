@@ -17,6 +17,12 @@ public sealed class Window : IAsyncDisposable
     // A page that is still loading data shows a line that ends with three dots.
     private const string IsSettled = "() => ![...document.querySelectorAll('main [role=status]')].some(line => line.textContent.trim().endsWith('…'))";
 
+    // The former addresses of the Cluster page are replaced after its first render. The frame follows a round trip later.
+    private const string HasFinalAddress = """
+        () => !/\/ui\/(elections|members|playground)$/.test(location.pathname)
+          && (document.querySelector(".skip-link")?.pathname ?? location.pathname) === location.pathname
+        """;
+
     // The page "not found" comes between two addresses. So the second page starts afresh, and is known to be rendered when this text is gone.
     private const string ShowInCircuit = """
         async address => {
@@ -125,6 +131,7 @@ public sealed class Window : IAsyncDisposable
             await GoAsync(path);
         }
 
+        await Page.WaitForFunctionAsync(HasFinalAddress);
         await SettleAsync();
     }
 
