@@ -97,7 +97,8 @@ internal sealed class Asset
     /// <summary>Hash of the content.</summary>
     public string Version { get; }
 
-    public string ETag => $"\"{Version}\"";
+    /// <summary>A weak tag, because all encodings of the file share it.</summary>
+    public string ETag => $"W/\"{Version}\"";
 
     /// <summary>The content compressed with Brotli; null if that does not make it smaller.</summary>
     public byte[]? Brotli => _brotli.Value;

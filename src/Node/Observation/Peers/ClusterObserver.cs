@@ -160,7 +160,8 @@ internal sealed class ClusterObserver(ClusterViews views, EventRing ownEvents, E
 /// </summary>
 internal sealed class ChangeQueue
 {
-    private const int MaxQueuedChanges = 16;
+    /// <summary>About 16 seconds of views while keys change. Subscribers share the views.</summary>
+    private const int MaxQueuedChanges = 64;
 
     private readonly Channel<ClusterChange> _changes;
     private long _skipped;

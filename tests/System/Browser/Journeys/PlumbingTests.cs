@@ -58,6 +58,7 @@ public sealed partial class PlumbingTests
         using HttpResponseMessage answer = await http.SendAsync(request, TestContext.Current.CancellationToken);
         Assert.Equal("br", Assert.Single(answer.Content.Headers.ContentEncoding));
         Assert.Contains("immutable", answer.Headers.CacheControl?.ToString(), StringComparison.Ordinal);
+        Assert.True(answer.Headers.ETag!.IsWeak);
         using HttpRequestMessage again = new(HttpMethod.Get, "/_framework/blazor.web.js") { Headers = { IfNoneMatch = { answer.Headers.ETag! } } };
         using HttpResponseMessage unchanged = await http.SendAsync(again, TestContext.Current.CancellationToken);
         Assert.Equal(HttpStatusCode.NotModified, unchanged.StatusCode);

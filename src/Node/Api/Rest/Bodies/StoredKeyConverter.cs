@@ -6,7 +6,8 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 
 /// <summary>
 /// Writes the same text as the metadata of <see cref="StoredKeyBody"/>, which a test checks. Lists have a thousand keys, and the
-/// metadata boxes each one, validates its bytes twice and copies those that are not text.
+/// metadata boxes each one, validates its bytes twice and copies those that are not text. Declare a list of keys as an
+/// <see cref="IEnumerable{T}"/>: the serializer would not flush between the items of an array or a <see cref="List{T}"/>.
 /// </summary>
 internal sealed class StoredKeyConverter : JsonConverter<StoredKeyBody>
 {
