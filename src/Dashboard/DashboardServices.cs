@@ -29,7 +29,8 @@ public static class DashboardServices
     /// Adds the dashboard's pages. The host provides <c>IKeyValueService</c>, <c>IKeyBrowserService</c>, <c>IChangeLogService</c>, <c>IQueueBrowserService</c>,
     /// <c>IRunLog</c>, <c>ILeaseService</c>, <c>IClusterService</c>, <c>IMaintenanceService</c>, <c>IRaftLogService</c>, <c>IClientInspector</c>, <c>IAuthService</c>, <c>IAccessService</c>,
     /// <c>INodeLogService</c>, <c>IClusterLogService</c>, <c>INodeSettingsService</c>, <c>ISlowRequestReader</c>, <c>IClusterObserver</c>,
-    /// <c>ICallerService</c> and <c>MemoryBudget</c> as singletons; with a history on the disk <c>IClusterArchive</c>; in a playground <c>IPlaygroundService</c>.
+    /// <c>ICallerService</c> and <c>MemoryBudget</c> as singletons; with a history on the disk <c>IClusterArchive</c>;
+    /// in a playground <c>IPlaygroundService</c>.
     /// </summary>
     public static IServiceCollection AddDashboard(
         this IServiceCollection services, DashboardRestrictions? restrictions = null, ClusterLabel? label = null)

@@ -43,7 +43,8 @@ public sealed class PageUpdateThrottleTests : IDisposable
     [Fact]
     public async Task After_a_failed_update_the_next_page_is_updated()
     {
-        await Assert.ThrowsAsync<InvalidOperationException>(() => _turns.TakeAsync(() => throw new InvalidOperationException("a page"), 0, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<InvalidOperationException>(
+            () => _turns.TakeAsync(() => throw new InvalidOperationException("a page"), 0, TestContext.Current.CancellationToken));
         await _turns.TakeAsync(() => Task.CompletedTask, 0, TestContext.Current.CancellationToken)
             .WaitAsync(Patience.Long, TestContext.Current.CancellationToken);
     }

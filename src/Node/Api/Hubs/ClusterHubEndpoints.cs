@@ -140,7 +140,8 @@ internal static class HubAccess
         {
             Token = TokenOf(http),
             Peer = peer?.Peer ?? http.Connection.RemoteIpAddress?.ToString() ?? "",
-            Origin = (peer as ClientConnection)?.OriginOf(ChangeSource.Rest, http.Request.Headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address),
+            Origin = (peer as ClientConnection)?.OriginOf(
+                ChangeSource.Rest, http.Request.Headers, forwardedFor: http.Features.Get<IForwardedClient>()?.Address),
             Api = "hub",
             Cancellation = cancellation,
         };

@@ -76,7 +76,8 @@ internal sealed class ClusterObserver(ClusterViews views, EventRing ownEvents, E
         lock (_gate)
         {
             bool isWatched = _subscribers.Count > 0;
-            bool hasChanges = ownEvents.LastSequence > _lastOwnSequence || ledger.Count > _publishedCount || (isWatched && peerViews.Version > _publishedPeersVersion);
+            bool hasChanges = ownEvents.LastSequence > _lastOwnSequence || ledger.Count > _publishedCount
+                || (isWatched && peerViews.Version > _publishedPeersVersion);
             long revision = views.Revision;
             if (isWatched && revision != _publishedRevision)
             {
