@@ -9,6 +9,7 @@ using WebEtcd.Node.Tests.Runs;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine.Auth;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security.Routes;
@@ -81,11 +82,20 @@ public sealed class RouteLab : IAsyncLifetime
             await Node.Get<ILimitService>().SetAsync(new FolderLimit("team/"u8.ToArray(), 1 << 30, 0, ReportsOnly: false), root);
         }
 
+        if (texts.StartsWith("follow", StringComparison.Ordinal))
+        {
+            // A new password that arrived later would end the logins at the standby.
+            await Patience.UntilAsync(() => PasswordsOf(Standby).SequenceEqual(PasswordsOf(Main)));
+        }
+
         words["$revision"] = $"{await PutPlanAsync(root)}";
         return text => words.Aggregate(text, static (filled, word) => filled.Replace(word.Key, word.Value, StringComparison.Ordinal));
     }
 
     private static string NameOf(Caller caller) => caller.ToString().ToLowerInvariant();
+
+    private static IEnumerable<object?> PasswordsOf(ListeningNode node) =>
+        Enum.GetValues<Caller>().Select(caller => node.Get<AuthStore>().State.FindUser(NameOf(caller))?.Password);
 
     private static Task<ListeningNode> StartAsync(params string[] flags) =>
         ListeningNode.StartAsync(static services => services.AddSingleton<IStartupFilter, RouteNaming>(), ["--bcrypt-cost=4", .. flags]);

@@ -63,7 +63,7 @@ internal static class RouteMatrix
         new("POST replace", Writer, "replace?key=team/", "\"written\":1", Replacement),
 
         new("GET backups", Root, "backups", "$backup"),
-        new("POST restore/{key}", Root, "restore/private/?dryRun&backup=$backup", "\"dryRun\":true"),
+        new("POST restore/{key}", Root, "restore/absent/?backup=$backup", "has no keys in") { Status = 404 },
         new("POST restore", Root, "restore?prefix", "\"status\":400", "not a backup") { Status = 400 },
 
         new("GET runs", Writer, "runs", "$run") { Refusal = 200 },
