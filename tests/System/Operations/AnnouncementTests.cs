@@ -44,17 +44,15 @@ public sealed class AnnouncementTests : ClusterTest
         ServerCluster cluster = await StartAsync(new ClusterOptions { HasSlowDisks = true, Flags = ["--election-timeout=2000"] });
 
         // A hanging leader that has a sync to do falls silent after five seconds. A member that starts later finds no quorum instead.
-        string newUrl = await Eventually.GetAsync("a start that finds the leader", () => RestartBesideHangingDisksAsync(cluster));
-
-        await Eventually.TrueAsync("the new client URL", async () => (await ListAsync(cluster.Members[0]))?.Members
-            .Any(row => row.ClientURLs.Contains(newUrl)) == true);
+        await Eventually.TrueAsync("a start that finds the leader", () => RestartBesideHangingDisksAsync(cluster));
     }
 
-    /// <summary>Returns the member's new URL if it has warned about its announcement, and null if it has warned about the quorum.</summary>
-    private static async Task<string?> RestartBesideHangingDisksAsync(ServerCluster cluster)
+    /// <summary>Returns true if the member has warned about its announcement, and false if it has warned about the quorum.</summary>
+    private static async Task<bool> RestartBesideHangingDisksAsync(ServerCluster cluster)
     {
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember moved = cluster.Members.First(member => member != leader);
+        string oldUrl = Assert.Single((await FirstOwnRowAsync(moved)).ClientURLs);
         await moved.TerminateAsync();
 
         List<ClusterMember> others = [.. cluster.Running];
@@ -62,11 +60,12 @@ public sealed class AnnouncementTests : ClusterTest
         string newUrl = $"http://m{Guid.NewGuid():n}.localhost:{moved.Ports.Client}";
         moved.OwnFlags = [$"--advertise-client-urls={newUrl}"];
         cluster.Launch(moved);
-        Assert.DoesNotContain(newUrl, (await FirstOwnRowAsync(moved)).ClientURLs);
+        Assert.Equal([oldUrl], (await FirstOwnRowAsync(moved)).ClientURLs);
         await Eventually.TrueAsync("a warning", () => Task.FromResult(HasLogged(Warning) || HasLogged("has no quorum yet")));
 
         others.ForEach(member => member.Disk!.IsHanging = false);
-        return HasLogged(Warning) ? newUrl : null;
+        await Eventually.TrueAsync("the new client URL", async () => (await FirstOwnRowAsync(moved)).ClientURLs.Contains(newUrl));
+        return HasLogged(Warning);
 
         bool HasLogged(string text) => moved.Process.Output.Contains(text, StringComparison.Ordinal);
     }
@@ -83,14 +82,10 @@ public sealed class AnnouncementTests : ClusterTest
         return cluster;
     }
 
-    private static Task<Member> FirstOwnRowAsync(ClusterMember member) => Eventually.GetAsync(
-        $"the member list of {member.Name}",
-        async () => await ListAsync(member) is { } list ? list.Members.SingleOrDefault(row => row.ID == list.Header.MemberId) : null);
-
-    private static async Task<MemberListResponse?> ListAsync(ClusterMember member)
+    private static Task<Member> FirstOwnRowAsync(ClusterMember member) => Eventually.GetAsync($"the member list of {member.Name}", async () =>
     {
         Answer<MemberListResponse> answer = await member.Client.CallAsync(
             "etcdserverpb.Cluster/MemberList", new MemberListRequest(), MemberListResponse.Parser, TimeSpan.FromSeconds(5));
-        return answer.IsOk ? answer.Value : null;
-    }
+        return answer.IsOk ? answer.Value.Members.SingleOrDefault(row => row.ID == answer.Value.Header.MemberId) : null;
+    });
 }
