@@ -139,7 +139,10 @@ internal sealed class ChangeLister(MvccStore store)
                 for (; slot < endSlot; slot++)
                 {
                     byte[] key = leaf.Keys[slot];
-                    resumeAt = leaf.States[slot].Newest.Main >= firstRevision && key.AsSpan().IndexOf(contains.Span) >= 0
+
+                    // Reading a key is often a cache miss, so it is read only for a search in names.
+                    bool hasName = contains.IsEmpty || key.AsSpan().IndexOf(contains.Span) >= 0;
+                    resumeAt = hasName && leaf.States[slot].Newest.Main >= firstRevision
                         ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, firstRevision, batch)
                         : null;
                     if (resumeAt is not null)

@@ -9,7 +9,7 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// After this many ranges, the leaves of the others are no longer put in order. A long search is faster in key order, and the
 /// queue stays small: 24 bytes for each inner node, and twice that for each range that was taken.
 /// </param>
-internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOrdered = 4096)
+internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOrdered = 512)
 {
     /// <summary>By the negated revision after which no key of the range was changed.</summary>
     private readonly PriorityQueue<IndexRange, long> _queued = new();
