@@ -227,7 +227,10 @@ internal static class FlagMatrix
         // Following another cluster
         new("follow", Follow + "A_standby_reads_a_source_that_needs_a_certificate_and_a_login"),
         new("follow-forward-writes", "System/Following/TakeOverTests.A_WebEtcd_cluster_follows_another_forwards_writes_and_can_go_back"),
-        new("follow-read-only", Follow + "A_read_only_standby_refuses_a_takeover_and_names_its_lower_limits"),
+        new(
+            "follow-read-only",
+            Follow + "A_read_only_standby_refuses_a_takeover_and_names_its_lower_limits",
+            Follow + "A_read_only_standby_does_not_fence_its_source_after_an_earlier_takeover"),
         new("follow-compare-interval", Follow + "A_standby_without_an_interval_compares_no_histories"),
         new("follow-user", Follow + "A_standby_reads_a_source_that_needs_a_certificate_and_a_login"),
         new("follow-password-file", Follow + "A_standby_reads_a_source_that_needs_a_certificate_and_a_login"),

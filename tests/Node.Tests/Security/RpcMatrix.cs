@@ -7,6 +7,9 @@ namespace WebEtcd.Node.Tests.Security;
 /// <summary>The permission that each RPC needs with authentication, and a harmless call of it.</summary>
 internal static class RpcMatrix
 {
+    /// <summary>Its error shows that a password was processed. That must follow the check of the caller, because hashing is expensive.</summary>
+    private static readonly string TooLongPassword = new('x', 100);
+
     public static readonly IReadOnlyDictionary<string, RpcRow> Rows = new Dictionary<string, RpcRow>(StringComparer.Ordinal)
     {
         ["KV.Range"] = new(RpcNeed.Key, (node, caller) => node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("x") }, caller).AsTask()),
@@ -50,11 +53,13 @@ internal static class RpcMatrix
         ["Auth.AuthDisable"] = new(RpcNeed.Elsewhere, null),
         ["Auth.AuthStatus"] = new(RpcNeed.NoWrongToken, (node, caller) => node.Auth.StatusAsync(new AuthStatusRequest(), caller).AsTask()),
         ["Auth.Authenticate"] = new(RpcNeed.Elsewhere, null),
-        ["Auth.UserAdd"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserAddAsync(new AuthUserAddRequest { Name = "root" }, caller).AsTask()),
+        ["Auth.UserAdd"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserAddAsync(
+            new AuthUserAddRequest { Name = "root", Password = TooLongPassword }, caller).AsTask()),
         ["Auth.UserGet"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserGetAsync(new AuthUserGetRequest { Name = "nobody" }, caller).AsTask()),
         ["Auth.UserList"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserListAsync(new AuthUserListRequest(), caller).AsTask()),
         ["Auth.UserDelete"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserDeleteAsync(new AuthUserDeleteRequest { Name = "nobody" }, caller).AsTask()),
-        ["Auth.UserChangePassword"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserChangePasswordAsync(new AuthUserChangePasswordRequest { Name = "nobody" }, caller).AsTask()),
+        ["Auth.UserChangePassword"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserChangePasswordAsync(
+            new AuthUserChangePasswordRequest { Name = "nobody", Password = TooLongPassword }, caller).AsTask()),
         ["Auth.UserGrantRole"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = "nobody" }, caller).AsTask()),
         ["Auth.UserRevokeRole"] = new(RpcNeed.Root, (node, caller) => node.Auth.UserRevokeRoleAsync(new AuthUserRevokeRoleRequest { Name = "nobody" }, caller).AsTask()),
         ["Auth.RoleAdd"] = new(RpcNeed.Root, (node, caller) => node.Auth.RoleAddAsync(new AuthRoleAddRequest(), caller).AsTask()),

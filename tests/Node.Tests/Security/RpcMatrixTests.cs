@@ -2,6 +2,7 @@ using Google.Protobuf.Reflection;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
@@ -14,6 +15,9 @@ public sealed class RpcMatrixTests
         KvReflection.Descriptor, WatchReflection.Descriptor, LeaseReflection.Descriptor, ClusterReflection.Descriptor, MaintenanceReflection.Descriptor,
         AuthReflection.Descriptor, LockReflection.Descriptor, ElectionReflection.Descriptor,
     ];
+
+    /// <summary>As in etcd, only the state machine refuses these. All others are refused before they cost a write.</summary>
+    private static readonly string[] CheckedWhenApplied = ["KV.Put", "KV.DeleteRange", "Auth.UserGet", "Auth.RoleGet"];
 
     [Fact]
     public void Every_rpc_has_a_row()
@@ -53,6 +57,10 @@ public sealed class RpcMatrixTests
                 if (Refusal(error) != expected)
                 {
                     wrong.Add($"{rpc} by {name}: {error?.Message ?? "allowed"} instead of {expected}");
+                }
+                else if (expected != StatusCode.Ok && !CheckedWhenApplied.Contains(rpc) && await ReachesLogAsync(node, () => row.Call!(node, context)))
+                {
+                    wrong.Add($"{rpc} by {name}: refused only after it was written to the Raft log");
                 }
             }
         }
@@ -99,6 +107,23 @@ public sealed class RpcMatrixTests
         {
             return error.Error;
         }
+    }
+
+    /// <summary>The node also writes entries of its own, so one call without an entry decides.</summary>
+    private static async Task<bool> ReachesLogAsync(AuthNode node, Func<Task> call)
+    {
+        EtcdStateMachine machine = node.Get<EtcdStateMachine>();
+        for (int attempt = 0; attempt < 5; attempt++)
+        {
+            ulong before = machine.AppliedIndex;
+            await ErrorOfAsync(call);
+            if (machine.AppliedIndex == before)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>The code of a refusal; Ok if the call was authorized, whatever its result.</summary>

@@ -51,6 +51,27 @@ public sealed class FollowFlagTests : TlsFlagTest
     }
 
     [Fact]
+    public async Task A_read_only_standby_does_not_fence_its_source_after_an_earlier_takeover()
+    {
+        ClusterMember source = await StartNodeAsync();
+        ServerCluster cluster = Prepare(size: 1, $"--follow={source.Ports.ClientUrl}");
+        ClusterMember standby = cluster.Members[0];
+        await cluster.StartAsync();
+        await AwaitCopyAsync(source, standby);
+        await Eventually.TrueAsync("the takeover", async () => (await standby.PostAsync("/api/v1/follow/take-over", body: null)).IsOk);
+        await standby.PutAsync("a", "own");
+        await standby.KillAsync();
+        standby.OwnFlags = ["--follow-read-only"];
+        await cluster.RestartAsync(standby);
+
+        HttpAnswer fence = await standby.PostAsync("/api/v1/follow/take-over?fence", body: null);
+
+        Assert.False(fence.IsOk, fence.Text);
+        AssertHas("--follow-read-only", fence.Text);
+        await source.PutAsync("a", "still writable");
+    }
+
+    [Fact]
     public async Task A_standby_without_an_interval_compares_no_histories()
     {
         ClusterMember source = await StartNodeAsync();
