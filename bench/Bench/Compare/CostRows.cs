@@ -33,6 +33,7 @@ internal static class CostRows
             yield return new("cost-compaction", title, "KiB", false, CompactAsync);
             string churn = $"disk writes to overwrite and compact a random tenth of {keys}";
             yield return new("cost-compaction-churn", churn, "KiB", false, ChurnAsync);
+            yield return new("cost-connection-memory", "anonymous memory of an idle connection", "KiB", false, MemoryOfConnectionAsync);
         }
         string idle = $"CPU time with {IdleConnections:N0} idle connections";
         yield return new("cost-idle-connections", idle, "ms per minute", false, IdleAsync);
@@ -84,10 +85,31 @@ internal static class CostRows
         return new Sample((server.WrittenBytes - before) / 1024.0 / ChurnRounds);
     }
 
-    /// <summary>The server's CPU time in milliseconds per minute. Each connection watches a key that never changes.</summary>
+    /// <summary>The server's CPU time in milliseconds per minute.</summary>
     private static async Task<Sample> IdleAsync(Measurement measurement)
     {
         using ServerProcess server = await measurement.StartAsync();
+        return await WithIdleConnectionsAsync(server, async () =>
+        {
+            double before = server.CpuSeconds;
+            var clock = Stopwatch.StartNew();
+            await Task.Delay(IdleCycle);
+            return 1000 * (server.CpuSeconds - before) / clock.Elapsed.TotalMinutes;
+        });
+    }
+
+    /// <summary>KiB of anonymous memory that each connection adds.</summary>
+    private static async Task<Sample> MemoryOfConnectionAsync(Measurement measurement)
+    {
+        using ServerProcess server = await measurement.StartAsync();
+        await Task.Delay(FootprintRows.GarbageReturnTime);
+        double before = server.AnonymousMiB;
+        return await WithIdleConnectionsAsync(server, () => Task.FromResult(1024 * (server.AnonymousMiB - before) / IdleConnections));
+    }
+
+    /// <summary>Each connection watches a key that never changes.</summary>
+    private static async Task<Sample> WithIdleConnectionsAsync(ServerProcess server, Func<Task<double>> measure)
+    {
         var connections = new List<WatchStreams>();
         try
         {
@@ -97,11 +119,7 @@ internal static class CostRows
                 await connections[i].OpenAsync([KeyOf(i).ToByteArray()]);
             }
             await Task.Delay(FootprintRows.GarbageReturnTime);
-            double before = server.CpuSeconds;
-            var clock = Stopwatch.StartNew();
-            await Task.Delay(IdleCycle);
-            double msPerMinute = 1000 * (server.CpuSeconds - before) / clock.Elapsed.TotalMinutes;
-            return new Sample(msPerMinute, Errors: connections.Count(connection => connection.Error is not null));
+            return new Sample(await measure(), Errors: connections.Count(connection => connection.Error is not null));
         }
         finally
         {
