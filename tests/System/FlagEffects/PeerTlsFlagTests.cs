@@ -41,6 +41,14 @@ public sealed class PeerTlsFlagTests : TlsFlagTest
         await PeerPortOf(node).AssertAcceptsAsync(new TlsOffer(Authority.IssueForAddress("elsewhere", OtherAddress)));
     }
 
+    [Fact]
+    public async Task A_list_of_names_replaces_the_comparison_with_the_address()
+    {
+        ClusterMember node = await StartWithPeerTlsAsync([.. OwnFiles, "--peer-cert-allowed-cn=elsewhere"]);
+
+        await PeerPortOf(node).AssertAcceptsAsync(new TlsOffer(Authority.IssueForAddress("elsewhere", OtherAddress)));
+    }
+
     [Theory]
     [InlineData("--peer-cert-allowed-cn=listed")]
     [InlineData("--peer-cert-allowed-hostname=listed.test")]
@@ -71,9 +79,10 @@ public sealed class PeerTlsFlagTests : TlsFlagTest
     public async Task A_cluster_grows_to_three_members_with_the_certificates_and_flags_of_kubeadm()
     {
         ServerCluster cluster = Prepare(size: 0);
-        TlsOffer apiServer = new(Authority.Issue("kube-apiserver-etcd-client"));
+        using var authority = new KubeadmAuthority(Files.Root);
+        TlsOffer apiServer = new(authority.IssueForClient("kube-apiserver-etcd-client"));
         ClusterMember first = AddPlace(cluster);
-        await LaunchAsKubeadmAsync(cluster, first, "new");
+        await LaunchAsKubeadmAsync(cluster, authority, first, "new");
         using var client = new EtcdClient(ClientUrlOf(first), apiServer.ForClient());
         for (int size = 2; size <= 3; size++)
         {
@@ -87,7 +96,7 @@ public sealed class PeerTlsFlagTests : TlsFlagTest
                 await client.MemberAddLearnerAsync(added.AdvertisedPeerUrl);
                 return await FindAsync();
             });
-            await LaunchAsKubeadmAsync(cluster, added, "existing");
+            await LaunchAsKubeadmAsync(cluster, authority, added, "existing");
             await Eventually.TrueAsync($"{added.Name} as a voter", async () =>
             {
                 await client.MemberPromoteAsync(learner.ID);
@@ -117,16 +126,16 @@ public sealed class PeerTlsFlagTests : TlsFlagTest
         return member;
     }
 
-    private async Task LaunchAsKubeadmAsync(ServerCluster cluster, ClusterMember member, string state)
+    private static async Task LaunchAsKubeadmAsync(ServerCluster cluster, KubeadmAuthority authority, ClusterMember member, string state)
     {
-        TestCertificate server = Authority.Issue($"{member.Name}-server");
-        TestCertificate peer = Authority.Issue($"{member.Name}-peer");
+        TestCertificate server = authority.IssueForMember(member.Name, "server");
+        TestCertificate peer = authority.IssueForMember(member.Name, "peer");
         string probes = $"http://127.0.0.1:{LoopbackPorts.Free()}";
         string[] flags =
         [
             $"--listen-client-urls={ClientUrlOf(member)}", $"--advertise-client-urls={ClientUrlOf(member)}", $"--listen-metrics-urls={probes}",
-            $"--cert-file={server.CertFile}", $"--key-file={server.KeyFile}", $"--trusted-ca-file={Authority.File}", "--client-cert-auth=true",
-            $"--peer-cert-file={peer.CertFile}", $"--peer-key-file={peer.KeyFile}", $"--peer-trusted-ca-file={Authority.File}",
+            $"--cert-file={server.CertFile}", $"--key-file={server.KeyFile}", $"--trusted-ca-file={authority.File}", "--client-cert-auth=true",
+            $"--peer-cert-file={peer.CertFile}", $"--peer-key-file={peer.KeyFile}", $"--peer-trusted-ca-file={authority.File}",
             "--peer-client-cert-auth=true", "--snapshot-count=10000", "--watch-progress-notify-interval=5s",
             "--feature-gates=InitialCorruptCheck=true",
         ];

@@ -28,7 +28,15 @@ public sealed class SecretAuthenticationTests
 
         serve
         [ "$(status /api/v1/keys/a)" = 401 ] || fail 'a stranger can read'
-        etcdctl --cacert secrets/ca.pem --endpoints https://127.0.0.1:2379 --user "root:$(cat secrets/root.password)" auth disable || exit 1
+        root=root:$(cat secrets/root.password)
+        as_root() { etcdctl --cacert secrets/ca.pem --endpoints https://127.0.0.1:2379 --user "$root" "$@" || exit 1; }
+        cluster() { curl --silent --fail --noproxy '*' --cacert secrets/ca.pem --user "$1" https://127.0.0.1:2379/api/v1/cluster; }
+        as_root user add reader:password
+        until cluster "$root" | grep --quiet inUse; do sleep 0.2; done
+        shown=$(cluster reader:password) || fail 'a user cannot see the cluster'
+        [[ $shown != *inUse* ]] || fail 'a user sees the certificates of clients'
+
+        as_root auth disable
         curl --silent --noproxy '*' --cacert secrets/ca.pem https://127.0.0.1:2379/api/v1/findings | grep 'All keys are open' || fail 'no finding'
         """;
 
