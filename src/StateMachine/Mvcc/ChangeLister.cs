@@ -40,7 +40,7 @@ internal sealed class ChangeLister(MvccStore store)
         List<FoundChange> batch = [];
         while (leaves.TryTake(selector.FirstRevision, out IndexRange range))
         {
-            Collect(range, query.Contains, selector, batch);
+            Collect(range, query.Contains.Span, selector, batch);
         }
 
         // Read after the search, because a compaction meanwhile may have removed changes.
@@ -122,10 +122,11 @@ internal sealed class ChangeLister(MvccStore store)
 
     /// <summary>Offers the changes of the range's matching keys to the selector.</summary>
     /// <param name="batch">An empty list to work in.</param>
-    private void Collect(IndexRange range, ReadOnlyMemory<byte> contains, ChangeSelector selector, List<FoundChange> batch)
+    private void Collect(IndexRange range, ReadOnlySpan<byte> contains, ChangeSelector selector, List<FoundChange> batch)
     {
         byte[]? cursor = range.Begin;
         ChangePlace? resumeAt = null;
+        Span<bool> matches = stackalloc bool[IndexNode.Capacity];
         while (cursor is not null)
         {
             using (store.Gate.Enter())
@@ -136,13 +137,11 @@ internal sealed class ChangeLister(MvccStore store)
                 cursor = next is not null && range.EndsAfter(next) ? next : null;
                 resumeAt = isSameKey ? resumeAt : null;
                 int endSlot = cursor is null && range.End is { } end ? leaf.LowerBound(end, out _) : leaf.Count;
+                MatchNames(leaf.Keys.AsSpan(slot..Math.Max(slot, endSlot)), contains, matches[slot..]);
                 for (; slot < endSlot; slot++)
                 {
                     byte[] key = leaf.Keys[slot];
-
-                    // Reading a key is often a cache miss, so it is read only for a search in names.
-                    bool hasName = contains.IsEmpty || key.AsSpan().IndexOf(contains.Span) >= 0;
-                    resumeAt = hasName && leaf.States[slot].Newest.Main >= firstRevision
+                    resumeAt = matches[slot] && leaf.States[slot].Newest.Main >= firstRevision
                         ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, firstRevision, batch)
                         : null;
                     if (resumeAt is not null)
@@ -160,6 +159,27 @@ internal sealed class ChangeLister(MvccStore store)
 
             batch.Clear();
             selector.LimitUndecided();
+        }
+    }
+
+    /// <summary>Notes which keys contain the text. Without a text, no key is read.</summary>
+    private static void MatchNames(ReadOnlySpan<byte[]> keys, ReadOnlySpan<byte> contains, Span<bool> matches)
+    {
+        if (contains.IsEmpty)
+        {
+            matches.Fill(true);
+            return;
+        }
+
+        // Each key is a cache miss. In a loop of their own, the processor waits for many at once.
+        for (int i = 0; i < keys.Length; i++)
+        {
+            matches[i] = keys[i].Length >= contains.Length;
+        }
+
+        for (int i = 0; i < keys.Length; i++)
+        {
+            matches[i] = matches[i] && keys[i].AsSpan().IndexOf(contains) >= 0;
         }
     }
 

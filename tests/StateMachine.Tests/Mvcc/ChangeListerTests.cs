@@ -14,6 +14,18 @@ public sealed class ChangeListerTests
     private readonly TestMachine _machine = new();
     private readonly List<RecordedChange> _all = [];
 
+    [Fact]
+    public void A_part_of_a_name_can_be_the_whole_name()
+    {
+        foreach (string key in (string[])["a", "ab", "abc", "ba"])
+        {
+            _machine.Put(key);
+        }
+
+        var query = new ChangesQuery(default, 10) { Contains = "ab"u8.ToArray() };
+        Assert.Equal([4, 3], List(query).Select(change => change.Place.Revision));
+    }
+
     [Theory]
     [InlineData(3)]
     [InlineData(ChangeLister.MaxChangesPerLock)]
