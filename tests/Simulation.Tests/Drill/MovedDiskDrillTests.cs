@@ -48,7 +48,10 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
 
         SortedDictionary<string, int> totals = RunWithoutJoin(seeds, episode, stopsMember: false);
 
-        Assert.Equal(seeds.Length, totals.GetValueOrDefault("conditional steps taken"));
+        // In a few seeds, the backup has a write that no killed member has applied again, and the plan restores it.
+        int taken = totals.GetValueOrDefault("conditional steps taken");
+        Assert.Equal(seeds.Length, taken + totals.GetValueOrDefault($"remedies {Remedy.Restore}"));
+        Assert.True(!SeedRange.AreUsual || taken > 0, "no conditional step was taken");
     }
 
     [Theory]
