@@ -126,22 +126,27 @@ internal sealed class ChangeLister(MvccStore store)
     {
         byte[]? cursor = range.Begin;
         ChangePlace? resumeAt = null;
-        Span<bool> matches = stackalloc bool[IndexNode.Capacity];
+        Span<int> slots = stackalloc int[IndexNode.Capacity];
         while (cursor is not null)
         {
             using (store.Gate.Enter())
             {
                 long compacted = Math.Max(0, store.CompactedRevision);
                 long firstRevision = selector.FirstRevision;
-                LeafNode leaf = store.Index.SeekLeaf(cursor, out int slot, out bool isSameKey, out byte[]? next);
+                LeafNode leaf = store.Index.FindLeaf(cursor, out byte[]? next);
+
+                // A leaf's bound is usually its first key. A binary search for it would wait for a cache miss at each step.
+                bool isSameKey = ReferenceEquals(cursor, leaf.Keys[0]);
+                int firstSlot = isSameKey ? 0 : leaf.LowerBound(cursor, out isSameKey);
                 cursor = next is not null && range.EndsAfter(next) ? next : null;
                 resumeAt = isSameKey ? resumeAt : null;
                 int endSlot = cursor is null && range.End is { } end ? leaf.LowerBound(end, out _) : leaf.Count;
-                MatchNames(leaf.Keys.AsSpan(slot..Math.Max(slot, endSlot)), contains, matches[slot..]);
-                for (; slot < endSlot; slot++)
+
+                // A key that is resumed has matched before, so it comes first.
+                foreach (int slot in MatchNames(leaf.Keys.AsSpan(..endSlot), firstSlot, contains, slots))
                 {
                     byte[] key = leaf.Keys[slot];
-                    resumeAt = matches[slot] && leaf.States[slot].Newest.Main >= firstRevision
+                    resumeAt = leaf.States[slot].Newest.Main >= firstRevision
                         ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, firstRevision, batch)
                         : null;
                     if (resumeAt is not null)
@@ -162,25 +167,34 @@ internal sealed class ChangeLister(MvccStore store)
         }
     }
 
-    /// <summary>Notes which keys contain the text. Without a text, no key is read.</summary>
-    private static void MatchNames(ReadOnlySpan<byte[]> keys, ReadOnlySpan<byte> contains, Span<bool> matches)
+    /// <summary>Returns the slots whose keys contain the text, in <paramref name="slots"/>. Without a text, no key is read.</summary>
+    private static Span<int> MatchNames(ReadOnlySpan<byte[]> keys, int firstSlot, ReadOnlySpan<byte> contains, Span<int> slots)
     {
+        // Each key is a cache miss. In a loop of their own, the processor waits for many at once.
+        int candidates = 0;
+        for (int slot = firstSlot; slot < keys.Length; slot++)
+        {
+            if (contains.IsEmpty || keys[slot].Length >= contains.Length)
+            {
+                slots[candidates++] = slot;
+            }
+        }
+
         if (contains.IsEmpty)
         {
-            matches.Fill(true);
-            return;
+            return slots[..candidates];
         }
 
-        // Each key is a cache miss. In a loop of their own, the processor waits for many at once.
-        for (int i = 0; i < keys.Length; i++)
+        int matches = 0;
+        foreach (int slot in slots[..candidates])
         {
-            matches[i] = keys[i].Length >= contains.Length;
+            if (keys[slot].AsSpan().IndexOf(contains) >= 0)
+            {
+                slots[matches++] = slot;
+            }
         }
 
-        for (int i = 0; i < keys.Length; i++)
-        {
-            matches[i] = matches[i] && keys[i].AsSpan().IndexOf(contains) >= 0;
-        }
+        return slots[..matches];
     }
 
     /// <summary>Copies the changes of a key, newest first. Returns where to resume if the batch is full.</summary>

@@ -167,6 +167,14 @@ internal sealed class KeyIndex
     /// </summary>
     public LeafNode SeekLeaf(ReadOnlySpan<byte> key, out int slot, out bool found, out byte[]? next)
     {
+        LeafNode leaf = FindLeaf(key, out next);
+        slot = leaf.LowerBound(key, out found);
+        return leaf;
+    }
+
+    /// <summary>Like <see cref="SeekLeaf"/>, without the search in the leaf.</summary>
+    public LeafNode FindLeaf(ReadOnlySpan<byte> key, out byte[]? next)
+    {
         next = null;
         IndexNode node = _root;
         while (node is InnerNode inner)
@@ -180,9 +188,7 @@ internal sealed class KeyIndex
             node = inner.Children[child];
         }
 
-        var leaf = (LeafNode)node;
-        slot = leaf.LowerBound(key, out found);
-        return leaf;
+        return (LeafNode)node;
     }
 
     /// <summary>The first existing key at or after <paramref name="key"/>, in the latest state. Skips subtrees without existing keys.</summary>

@@ -49,6 +49,19 @@ public sealed class ChangeListerTests
         Assert.Equal(Enumerable.Range(2, 2 * versions).Reverse().Select(revision => (long)revision), revisions);
     }
 
+    [Theory]
+    [InlineData("a+")]
+    [InlineData("c+")]
+    public void A_search_by_name_resumes_a_long_history_in_any_slot(string busy)
+    {
+        string[] written = ["a+", "b", "c+", "d", .. Enumerable.Repeat(busy, ChangeLister.MaxChangesPerLock + 1), "e+"];
+        Array.ForEach(written, key => _machine.Put(key));
+
+        var query = new ChangesQuery(default, ChangesQuery.MaxLimit) { Contains = "+"u8.ToArray() };
+        IEnumerable<long> expected = written.Index().Where(put => put.Item.EndsWith('+')).Select(put => put.Index + 2L);
+        Assert.Equal(expected.Reverse(), List(query).Select(change => change.Place.Revision));
+    }
+
     [Fact]
     public void A_transaction_shows_all_its_changes_in_one_revision()
     {
