@@ -67,6 +67,11 @@ internal sealed class LiteralOperator(DrillWorld world, DrillChecks checks, Dril
     private void Follow(RecoveryOption option)
     {
         world.Checks.Count($"remedies {option.Remedy}");
+        if (option.Remedy == Remedy.Restore && moves.IsAheadOfMembers(option.Kept))
+        {
+            world.Checks.Count("restores of a backup that is ahead");
+        }
+
         if (option.Remedy != Remedy.Resume)
         {
             checks.Choose(moves.KeysOf(option.Kept));

@@ -42,6 +42,13 @@ internal sealed partial class MovedDiskChecks(DrillWorld world, DrillChecks chec
             ?? throw new InvalidOperationException($"the offered {copy.Name} cannot be restored")
         : VolumeContent.Of(world, PodOf(copy.Name).Volume).All;
 
+    /// <summary>Whether the copy has more keys than any member would apply without a leader.</summary>
+    public bool IsAheadOfMembers(DataCopy copy)
+    {
+        HashSet<string> keys = KeysOf(copy);
+        return world.Production.All(pod => keys.IsProperSupersetOf(VolumeContent.Of(world, pod.Volume).Committed));
+    }
+
     public void Check(RecoveryPlan plan)
     {
         // The lines before the first option hold for all of them.

@@ -50,7 +50,7 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
 
         // In a few seeds, the backup has a write that no killed member has applied again, and the plan restores it.
         int taken = totals.GetValueOrDefault("conditional steps taken");
-        Assert.Equal(seeds.Length, taken + totals.GetValueOrDefault($"remedies {Remedy.Restore}"));
+        Assert.Equal(seeds.Length, taken + totals.GetValueOrDefault("restores of a backup that is ahead"));
         Assert.True(!SeedRange.AreUsual || taken > 0, "no conditional step was taken");
     }
 
