@@ -16,7 +16,10 @@ public sealed class RpcMatrixTests
         AuthReflection.Descriptor, LockReflection.Descriptor, ElectionReflection.Descriptor,
     ];
 
-    /// <summary>As in etcd, only the state machine refuses these. All others are refused before they cost a write.</summary>
+    /// <summary>
+    /// Only the state machine checks these permissions, as in etcd. The requests of the other rows must be refused before they reach
+    /// the Raft log. That includes the row of Txn, which only reads.
+    /// </summary>
     private static readonly string[] CheckedWhenApplied = ["KV.Put", "KV.DeleteRange", "Auth.UserGet", "Auth.RoleGet"];
 
     [Fact]
