@@ -285,7 +285,7 @@ internal sealed class NewestChanges(int capacity, ChangePlace before, long first
 {
     public static readonly Comparison<FoundChange> NewestFirst = static (left, right) => right.Place.CompareTo(left.Place);
 
-    private readonly List<FoundChange> _found = [];
+    private readonly PriorityQueue<FoundChange, ChangePlace> _found = new();
     private ChangePlace _lowestPlace = new(firstRevision, -1);
 
     /// <summary>Changes before this revision are not needed. Increases when newer changes are added.</summary>
@@ -295,28 +295,27 @@ internal sealed class NewestChanges(int capacity, ChangePlace before, long first
 
     public void Add(in FoundChange change)
     {
-        _found.Add(change);
-        if (_found.Count >= 2 * capacity)
+        if (_found.Count < capacity)
         {
-            Trim();
+            _found.Enqueue(change, change.Place);
+        }
+        else
+        {
+            _found.EnqueueDequeue(change, change.Place);
+        }
+
+        if (_found.Count == capacity)
+        {
+            _lowestPlace = _found.Peek().Place;
         }
     }
 
     /// <summary>The kept changes, newest first.</summary>
     public List<FoundChange> SortNewestFirst()
     {
-        Trim();
-        return _found;
-    }
-
-    private void Trim()
-    {
-        _found.Sort(NewestFirst);
-        if (_found.Count > capacity)
-        {
-            _found.RemoveRange(capacity, _found.Count - capacity);
-            _lowestPlace = _found[^1].Place;
-        }
+        List<FoundChange> changes = [.. _found.UnorderedItems.Select(static item => item.Element)];
+        changes.Sort(NewestFirst);
+        return changes;
     }
 }
 

@@ -7,21 +7,25 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// <param name="lastRevision">Later changes are not searched for, so leaves that have them need no order. Must be committed.</param>
 /// <param name="maxOrdered">
 /// After this many ranges, the leaves of the others are no longer put in order. A long search is faster in key order, and the
-/// queue stays small: 24 bytes for each inner node, and twice that for each range that was taken.
+/// queue stays small: 32 bytes for each inner node, and twice that for each range that was taken.
 /// </param>
 internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOrdered = 512)
 {
+    /// <summary>2^32 divided by the golden ratio, whose multiples are spread evenly.</summary>
+    private const uint TieBreakerStep = 0x9E3779B9;
+
     /// <summary>By the negated revision after which no key of the range was changed.</summary>
-    private readonly PriorityQueue<IndexRange, long> _queued = new();
+    private readonly PriorityQueue<IndexRange, (long NegatedRevision, uint TieBreaker)> _queued = new();
     private readonly Queue<IndexRange> _due = new();
     private int _dueCount;
+    private uint _tieBreaker;
 
     /// <summary>Adds keys to visit. Ranges must not overlap.</summary>
     public void Add(IndexRange range)
     {
         if (range.EndsAfter(range.Begin))
         {
-            _queued.Enqueue(range, -lastRevision);
+            Enqueue(range, lastRevision);
         }
     }
 
@@ -31,14 +35,14 @@ internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOr
     {
         while (!_due.TryDequeue(out range))
         {
-            if (!_queued.TryDequeue(out IndexRange newest, out long priority) || -priority < firstRevision)
+            if (!_queued.TryDequeue(out IndexRange newest, out (long NegatedRevision, uint) priority) || -priority.NegatedRevision < firstRevision)
             {
                 return false;
             }
 
             using (store.Gate.Enter())
             {
-                Split(newest, -priority, firstRevision);
+                Split(newest, -priority.NegatedRevision, firstRevision);
             }
         }
 
@@ -46,32 +50,53 @@ internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOr
     }
 
     /// <summary>
-    /// Reads the range's leaves below one inner node. Those that were changed at or after <paramref name="revision"/> become due.
-    /// The leaves between them are queued with their own, lower revision.
+    /// Ranges with the same revision are taken in a scattered order. Keys are often written in key order, and in that order
+    /// each change would displace an older one from the page.
     /// </summary>
+    private void Enqueue(IndexRange range, long revision) => _queued.Enqueue(range, (-revision, _tieBreaker += TieBreakerStep));
+
+    /// <summary>Divides the range among the children of the lowest inner node that has all of it.</summary>
     private void Split(IndexRange range, long revision, long firstRevision)
     {
-        if (SeekParent(range.Begin, out byte[]? next) is not { } parent)
+        IndexNode node = store.Index.Root;
+        while (node is InnerNode inner)
         {
-            _due.Enqueue(range);
-            return;
+            (int first, int last) = (inner.ChildOf(range.Begin), LastChildOf(inner, range));
+            node = inner.Children[first];
+            if (node is LeafNode)
+            {
+                SplitLeaves(inner, first, last, range, _dueCount < maxOrdered ? revision : firstRevision, firstRevision);
+                return;
+            }
+
+            if (first < last)
+            {
+                for (int child = first; child <= last; child++)
+                {
+                    byte[] begin = child == first ? range.Begin : inner.Bounds[child - 1];
+                    Enqueue(new IndexRange(begin, child == last ? range.End : inner.Bounds[child]), revision);
+                }
+
+                return;
+            }
         }
 
-        if (next is not null && range.EndsAfter(next))
-        {
-            _queued.Enqueue(range with { Begin = next }, -revision);
-            range = range with { End = next };
-        }
+        _due.Enqueue(range);
+    }
 
+    /// <summary>
+    /// The leaves that were changed at or after <paramref name="dueRevision"/> become due. The leaves between them are queued with
+    /// their own, lower revision.
+    /// </summary>
+    private void SplitLeaves(InnerNode parent, int first, int last, IndexRange range, long dueRevision, long firstRevision)
+    {
         // Each leaf is a cache miss. In a loop of their own, the processor waits for many at once.
-        (int first, int last) = (parent.ChildOf(range.Begin), LastChildOf(parent, range));
         Span<long> revisions = stackalloc long[IndexNode.Capacity];
         for (int child = first; child <= last; child++)
         {
             revisions[child] = ((LeafNode)parent.Children[child]).NewestRevision;
         }
 
-        long dueRevision = _dueCount < maxOrdered ? revision : firstRevision;
         byte[] begin = range.Begin;
         for (int child = first; child <= last; child++)
         {
@@ -91,25 +116,9 @@ internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOr
             }
             else if (newest >= firstRevision)
             {
-                _queued.Enqueue(part, -newest);
+                Enqueue(part, newest);
             }
         }
-    }
-
-    /// <summary>Finds the parent of the key's leaf; null if the index is a single leaf.</summary>
-    /// <param name="next">The lowest possible key after the parent's leaves; null if they are the last.</param>
-    private InnerNode? SeekParent(ReadOnlySpan<byte> key, out byte[]? next)
-    {
-        next = null;
-        var node = store.Index.Root as InnerNode;
-        while (node?.Children[0] is InnerNode)
-        {
-            int child = node.ChildOf(key);
-            next = child < node.Count - 1 ? node.Bounds[child] : next;
-            node = (InnerNode)node.Children[child];
-        }
-
-        return node;
     }
 
     private static int LastChildOf(InnerNode parent, IndexRange range)

@@ -49,6 +49,27 @@ public sealed class SkippedLeavesTests
         Assert.Equal([1, 1, 8], ranges.Select(range => NumbersIn(range).Count() / IndexNode.Capacity));
     }
 
+    [Fact]
+    public void Leaves_that_were_all_changed_after_the_page_are_taken_in_neither_key_order()
+    {
+        const int parents = 12;
+        long lastRevision = 1;
+        foreach (int[] numbers in Enumerable.Range(0, parents * IndexNode.Capacity * IndexNode.Capacity).Chunk(128))
+        {
+            _machine.Txn(Ops([.. numbers.Select(number => Op(PutOf($"z{number:d5}")))]));
+        }
+
+        var leaves = new NewestLeaves(Store, lastRevision);
+        leaves.Add(AllKeys);
+        string[] taken = [.. Take(leaves, lastRevision).Select(range => Encoding.UTF8.GetString(range.Begin))];
+        int CountExtremes(int sign) =>
+            taken.Where((key, index) => taken[..index].All(earlier => sign * string.CompareOrdinal(key, earlier) > 0)).Count();
+
+        Assert.True(taken.Length >= parents);
+        Assert.InRange(CountExtremes(1), 1, taken.Length / 3);
+        Assert.InRange(CountExtremes(-1), 1, taken.Length / 3);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
