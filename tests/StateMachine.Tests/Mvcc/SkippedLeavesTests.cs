@@ -50,7 +50,7 @@ public sealed class SkippedLeavesTests
     }
 
     [Fact]
-    public void Leaves_that_were_all_changed_after_the_page_are_taken_in_neither_key_order()
+    public void Leaves_that_were_all_changed_after_the_page_are_taken_in_a_scattered_order()
     {
         const int parents = 12;
         long lastRevision = 1;
@@ -62,12 +62,11 @@ public sealed class SkippedLeavesTests
         var leaves = new NewestLeaves(Store, lastRevision);
         leaves.Add(AllKeys);
         string[] taken = [.. Take(leaves, lastRevision).Select(range => Encoding.UTF8.GetString(range.Begin))];
-        int CountExtremes(int sign) =>
-            taken.Where((key, index) => taken[..index].All(earlier => sign * string.CompareOrdinal(key, earlier) > 0)).Count();
+        string directions = string.Concat(taken.Zip(taken[1..], (key, next) => string.CompareOrdinal(key, next) < 0 ? '+' : '-'));
 
         Assert.True(taken.Length >= parents);
-        Assert.InRange(CountExtremes(1), 1, taken.Length / 3);
-        Assert.InRange(CountExtremes(-1), 1, taken.Length / 3);
+        Assert.DoesNotContain("++++", directions, StringComparison.Ordinal);
+        Assert.DoesNotContain("----", directions, StringComparison.Ordinal);
     }
 
     [Theory]
