@@ -6,8 +6,8 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// </summary>
 /// <param name="lastRevision">Later changes are not searched for, so leaves that have them need no order. Must be committed.</param>
 /// <param name="maxOrdered">
-/// After this many ranges, the leaves of the others are no longer put in order. A long search is faster in key order, and the
-/// queue stays small: 32 bytes for each inner node, and twice that for each range that was taken.
+/// After this many ranges, the leaves of the others are no longer put in order. A long search is faster if it takes neighbors
+/// together, and the queue stays small: 32 bytes for each inner node, and twice that for each range that was taken.
 /// </param>
 internal sealed class NewestLeaves(MvccStore store, long lastRevision, int maxOrdered = 512)
 {
