@@ -4,6 +4,7 @@ using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Memory;
 
@@ -85,6 +86,37 @@ public sealed class QueuedEventsTests
         Assert.Equal(TimeSpan.FromSeconds(1), queue.StalledFor);
         Assert.False(queue.TryRead(out _));
         Assert.Equal(TimeSpan.Zero, queue.StalledFor);
+    }
+
+    [Fact]
+    public async Task A_stream_is_not_stalled_while_its_reader_waits_to_be_resumed()
+    {
+        CancellationToken cancellation = TestContext.Current.CancellationToken;
+        var wakeQueue = new WatcherWakeQueue();
+        var ahead = new ResponseQueue(128, _events, wakeQueue, static _ => { });
+        var queue = new ResponseQueue(128, _events, wakeQueue, static _ => { });
+        var released = new TaskCompletionSource();
+
+        // The reader ahead keeps the thread of the wake queue.
+        async Task KeepThreadAsync()
+        {
+            await ahead.WaitToReadAsync(cancellation).ConfigureAwait(false);
+            released.Task.Wait(cancellation);
+        }
+
+        Task keeping = KeepThreadAsync();
+        Task<bool> resumed = queue.WaitToReadAsync(cancellation).AsTask();
+        Assert.True(ahead.TryAdd(ResponseOf(1, LargeBytes)));
+        Assert.True(queue.TryAdd(ResponseOf(1, LargeBytes)));
+        _time.Advance(TimeSpan.FromSeconds(3));
+        TimeSpan whileWaiting = queue.StalledFor;
+        released.SetResult();
+        await Task.WhenAll(keeping, resumed).Soon();
+
+        Assert.Equal(TimeSpan.Zero, whileWaiting);
+        Assert.True(queue.TryRead(out _));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(TimeSpan.FromSeconds(1), queue.StalledFor);
     }
 
     private static WatchResponse ResponseOf(long revision, int valueBytes) => new()

@@ -44,18 +44,15 @@ public sealed class StalledWatchTests
     {
         await using AuthNode node = await SmallNode.StartAsync(_time);
         MemoryShare share = node.Get<MemoryBudget>().Events;
-        List<IWatchSession> holding = [];
-        for (int i = 0; share.UsedBytes < share.LimitBytes; i++)
-        {
-            holding.Add(await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = AuthNode.Bytes($"k{i}") }));
-            await SmallNode.PutAsync(node, $"k{i}");
-        }
+        List<IWatchSession> holding = await FillShareAsync(node);
 
         _time.Advance(WatchSessions.UrgentStallTime);
         holding[0].MarkProgress();
         await using IWatchSession reading = await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = AuthNode.Bytes("live") });
         long revision = await SmallNode.PutAsync(node, "live");
-        Assert.Equal(revision, Assert.Single((await SmallNode.NextAsync(reading)).Events).Kv.ModRevision);
+        Task<WatchResponse> next = SmallNode.NextAsync(reading);
+        await RunTurnsAsync(next);
+        Assert.Equal(revision, Assert.Single((await next).Events).Kv.ModRevision);
 
         await SmallNode.UntilAsync(() => holding.Count(session => session.Evicted.IsCancellationRequested) >= holding.Count / 2);
         Assert.False(holding[0].Evicted.IsCancellationRequested);
@@ -66,6 +63,91 @@ public sealed class StalledWatchTests
 
         await CloseAsync([.. holding, reading]);
         Assert.Equal(0, share.UsedBytes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task After_a_pause_of_the_member_streams_are_ended_only_if_they_do_not_move_in_their_turn(bool moves)
+    {
+        await using AuthNode node = await SmallNode.StartAsync(_time);
+        List<IWatchSession> holding = await FillShareAsync(node);
+        _time.Advance(WatchSessions.UrgentStallTime);
+
+        Task eviction = node.Get<WatchSessions>().EvictStalledAsync();
+        if (moves)
+        {
+            holding.ForEach(session => session.MarkProgress());
+        }
+
+        // A second pause does not undo their progress.
+        _time.Advance(WatchSessions.UrgentStallTime);
+        await RunTurnsAsync(eviction);
+
+        Assert.Equal(!moves, holding.Any(session => session.Evicted.IsCancellationRequested));
+        await CloseAsync([.. holding]);
+    }
+
+    [Theory]
+    [InlineData(-1, false)]
+    [InlineData(0, true)]
+    public async Task The_turns_do_not_count_towards_a_stall(int offsetMs, bool isEnded)
+    {
+        await using AuthNode node = await SmallNode.StartAsync(_time);
+        List<IWatchSession> holding = await FillShareAsync(node);
+        _time.Advance(WatchSessions.UrgentStallTime + TimeSpan.FromMilliseconds(offsetMs));
+
+        await RunTurnsAsync(node.Get<WatchSessions>().EvictStalledAsync());
+
+        Assert.Equal(isEnded, holding.Any(session => session.Evicted.IsCancellationRequested));
+        await CloseAsync([.. holding]);
+    }
+
+    [Fact]
+    public async Task A_stream_that_moves_while_others_are_being_ended_stays()
+    {
+        await using AuthNode node = await SmallNode.StartAsync(_time);
+        List<IWatchSession> holding = await FillShareAsync(node);
+        _time.Advance(WatchSessions.UrgentStallTime);
+        _time.OnRead = () =>
+        {
+            if (holding.Any(session => session.Evicted.IsCancellationRequested))
+            {
+                _time.OnRead = null;
+                holding.ForEach(session => session.MarkProgress());
+            }
+        };
+
+        await RunTurnsAsync(node.Get<WatchSessions>().EvictStalledAsync());
+
+        // The clock is next read in the middle of the second stream's check.
+        Assert.InRange(holding.Count(session => session.Evicted.IsCancellationRequested), 1, 2);
+        await CloseAsync([.. holding]);
+    }
+
+    /// <summary>Opens streams that each hold another event unread, until the share is used up.</summary>
+    private static async Task<List<IWatchSession>> FillShareAsync(AuthNode node)
+    {
+        MemoryShare share = node.Get<MemoryBudget>().Events;
+        List<IWatchSession> holding = [];
+        for (int i = 0; share.UsedBytes < share.LimitBytes; i++)
+        {
+            holding.Add(await SmallNode.WatchAsync(node, new WatchCreateRequest { Key = AuthNode.Bytes($"k{i}") }));
+            await SmallNode.PutAsync(node, $"k{i}");
+        }
+
+        return holding;
+    }
+
+    /// <summary>Moves the clock only while an eviction waits for it, until the task is complete.</summary>
+    private async Task RunTurnsAsync(Task task)
+    {
+        await SmallNode.UntilAsync(() =>
+        {
+            _time.Advance(_time.TimerCount > 0 ? WatchSessions.TurnInterval : TimeSpan.Zero);
+            return task.IsCompleted;
+        });
+        await task;
     }
 
     private static async Task CloseAsync(IWatchSession[] sessions)

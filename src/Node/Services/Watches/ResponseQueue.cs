@@ -58,14 +58,14 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 
-    /// <inheritdoc cref="QueueAccount.StalledFor"/>
+    /// <summary>See <see cref="QueueAccount.StalledFor"/>. A reader that has asked for more waits for this member, not for its client.</summary>
     public TimeSpan StalledFor
     {
         get
         {
             lock (_gate)
             {
-                return _account.StalledFor;
+                return _isReaderWaiting ? TimeSpan.Zero : _account.StalledFor;
             }
         }
     }

@@ -63,7 +63,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 
     public CancellationToken Evicted => _evicted.Token;
 
-    /// <inheritdoc cref="QueueAccount.StalledFor"/>
+    /// <inheritdoc cref="ResponseQueue.StalledFor"/>
     public TimeSpan StalledFor => _queue.StalledFor;
 
     public CallContext Caller => _context;

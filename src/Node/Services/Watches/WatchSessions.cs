@@ -11,6 +11,12 @@ internal sealed class WatchSessions(ClientMemory memory)
     /// <summary>While even the reserve of the share is used up, current events wait, so streams count as stalled sooner.</summary>
     public static readonly TimeSpan UrgentStallTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>The wait before each of the <see cref="GraceTurns"/>, in which the sockets report what their clients have read.</summary>
+    public static readonly TimeSpan TurnInterval = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>How often the queue of the thread pool is passed before a stream is ended. A piece of a response needs about four passes.</summary>
+    private const int GraceTurns = 10;
+
     private static readonly TimeSpan EvictionInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
@@ -87,18 +93,31 @@ internal sealed class WatchSessions(ClientMemory memory)
         if (Events.Time.GetElapsedTime(last, now) >= EvictionInterval && Interlocked.CompareExchange(ref _evictedAt, now, last) == last)
         {
             Events.Share.CountDelayed();
-            ThreadPool.UnsafeQueueUserWorkItem(static sessions => sessions.EvictStalled(), this, preferLocal: false);
+            _ = EvictStalledAsync();
         }
     }
 
-    /// <summary>Ends streams, the longest stalled first, until half of the share is free.</summary>
-    private void EvictStalled()
+    /// <summary>
+    /// Ends streams, the longest stalled first, until half of the share is free. After a pause of this process, streams look stalled that
+    /// only wait for a thread. So all get their turn first, and only those are ended that were stalled before and have not moved since.
+    /// </summary>
+    public async Task EvictStalledAsync()
     {
+        long start = Events.Time.GetTimestamp();
+        for (int turn = 0; turn < GraceTurns; turn++)
+        {
+            await Task.Delay(TurnInterval, Events.Time);
+
+            // Timers run ahead of the queue.
+            await Task.Yield();
+        }
+
         TimeSpan stallTime = Events.Share.UsedBytes >= Events.Share.LimitBytes ? UrgentStallTime : ClientBuffers.StallTime;
-        IEnumerable<WatchSession> stalled = _sessions.Values
-            .Where(session => session.StalledFor >= stallTime)
-            .OrderByDescending(static session => session.StalledFor);
-        foreach (WatchSession session in stalled.TakeWhile(_ => Events.HeldBytes > Events.Share.LimitBytes / 2))
+        bool IsStalled(WatchSession session) => session.StalledFor >= stallTime + Events.Time.GetElapsedTime(start);
+
+        // Ending thousands of streams takes time, so each is checked again just before its end.
+        WatchSession[] stalled = [.. All.Where(IsStalled).OrderByDescending(static session => session.StalledFor)];
+        foreach (WatchSession session in stalled.TakeWhile(_ => Events.HeldBytes > Events.Share.LimitBytes / 2).Where(IsStalled))
         {
             Events.Share.CountRefused();
             session.Evict();
