@@ -96,9 +96,11 @@ public sealed class StalledWatchTests
         await using AuthNode node = await SmallNode.StartAsync(_time);
         List<IWatchSession> holding = await FillShareAsync(node);
         _time.Advance(WatchSessions.UrgentStallTime + TimeSpan.FromMilliseconds(offsetMs));
+        long start = _time.GetTimestamp();
 
         await RunTurnsAsync(node.Get<WatchSessions>().EvictStalledAsync());
 
+        Assert.InRange(_time.GetElapsedTime(start), TimeSpan.FromMilliseconds(100), TimeSpan.MaxValue);
         Assert.Equal(isEnded, holding.Any(session => session.Evicted.IsCancellationRequested));
         await CloseAsync([.. holding]);
     }

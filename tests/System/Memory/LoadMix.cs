@@ -38,6 +38,9 @@ internal sealed class LoadMix : IDisposable
                 $"--listen-client-urls={member.Ports.ClientUrl},https://127.0.0.1:{_tlsPorts[member]}",
                 $"--cert-file={certificate.CertFile}",
                 $"--key-file={certificate.KeyFile}",
+
+                // On busy processors, the answer to a ping can wait longer than its timeout behind the events of thousands of streams.
+                "--grpc-keepalive-timeout=0",
             ];
         }
     }

@@ -14,7 +14,7 @@ internal sealed class WatchSessions(ClientMemory memory)
     /// <summary>The wait before each of the <see cref="GraceTurns"/>, in which the sockets report what their clients have read.</summary>
     public static readonly TimeSpan TurnInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>How often the queue of the thread pool is passed before a stream is ended. A piece of a response needs about four passes.</summary>
+    /// <summary>How often the queue of the thread pool is passed before a stream is ended. A piece of a response needs several passes.</summary>
     private const int GraceTurns = 10;
 
     private static readonly TimeSpan EvictionInterval = TimeSpan.FromMilliseconds(500);
@@ -99,11 +99,12 @@ internal sealed class WatchSessions(ClientMemory memory)
 
     /// <summary>
     /// Ends streams, the longest stalled first, until half of the share is free. After a pause of this process, streams look stalled that
-    /// only wait for a thread. So all get their turn first, and only those are ended that were stalled before and have not moved since.
+    /// only wait for a thread. So queued work may run first, and only those are ended that were stalled before and have not moved since.
     /// </summary>
     public async Task EvictStalledAsync()
     {
         long start = Events.Time.GetTimestamp();
+        TimeSpan stallTime = Events.Share.UsedBytes >= Events.Share.LimitBytes ? UrgentStallTime : ClientBuffers.StallTime;
         for (int turn = 0; turn < GraceTurns; turn++)
         {
             await Task.Delay(TurnInterval, Events.Time);
@@ -112,7 +113,6 @@ internal sealed class WatchSessions(ClientMemory memory)
             await Task.Yield();
         }
 
-        TimeSpan stallTime = Events.Share.UsedBytes >= Events.Share.LimitBytes ? UrgentStallTime : ClientBuffers.StallTime;
         bool IsStalled(WatchSession session) => session.StalledFor >= stallTime + Events.Time.GetElapsedTime(start);
 
         // Ending thousands of streams takes time, so each is checked again just before its end.
