@@ -1,4 +1,5 @@
 using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Joining;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
@@ -18,6 +19,7 @@ namespace WebEtcd.Node.Hosting;
 /// </summary>
 internal sealed partial class HostedNode(
     NodeRuntime node,
+    NodeOptions options,
     Proposer proposer,
     NodeDescription description,
     MemberAnnouncement announcement,
@@ -102,7 +104,7 @@ internal sealed partial class HostedNode(
     {
         if (Interlocked.Exchange(ref _isRemoved, 1) == 0)
         {
-            Removed(node.Headers.MemberId);
+            Removed(node.Headers.MemberId, RestartReasons.AfterRemoval(JoinSettings.Of(options)));
             node.MarkRemoved();
 
             // On another thread, since the raft thread must keep running while the host stops.
@@ -204,8 +206,10 @@ internal sealed partial class HostedNode(
             + "unless it must wait for authentication. Check the members' disks with 'webetcd doctor'")]
     private partial void OpensWithoutAnnouncement(double seconds);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory is left as it is")]
-    private partial void Removed(ulong member);
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This member, {Member:x}, was removed from the cluster and stops. Its data directory is left as it is. {NextStep}")]
+    private partial void Removed(ulong member, string nextStep);
 
     [LoggerMessage(
         Level = LogLevel.Information,

@@ -14,8 +14,7 @@ internal static class RestartReasons
     public static JoinReason? Of(RestartVerdict verdict, JoinSettings settings, RestartingMember own)
     {
         string member = own.Row is { } row ? $"{row.NameOrId()} ({string.Join(',', row.PeerUrls)})" : $"{own.Identity.MemberId:x}";
-        string toJoin = $"{RecoverySteps.MoveData(settings.DataDirectory)}, and "
-            + (settings.RunsWithJoin ? "restart" : "add it as described under 'Replace a member' in docs/cluster.md");
+        string toJoin = ToJoin(settings);
         string flagNote =
             settings.ForcesCluster ? " --force-new-cluster takes effect again only after this member has started once without it." : "";
         return verdict switch
@@ -48,6 +47,16 @@ internal static class RestartReasons
             _ => null,
         };
     }
+
+    /// <summary>The next step for a member that stops because it was removed. With --join, its next start finds out what it can become.</summary>
+    public static string AfterRemoval(JoinSettings settings) => settings.RunsWithJoin
+        ? "If it should be a member again, restart it. It then joins, or logs why it waits"
+        : "If the removal was intended, or a replacement runs on another machine, keep it stopped. "
+            + "If it has a newer data directory, start it with that. Otherwise wait until the other members serve, "
+            + $"stop its service so that it does not restart, {ToJoin(settings)}";
+
+    private static string ToJoin(JoinSettings settings) => $"{RecoverySteps.MoveData(settings.DataDirectory)}, and "
+        + (settings.RunsWithJoin ? "restart" : "add it as described under 'Replace a member' in docs/cluster.md");
 
     private static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };
 }

@@ -88,6 +88,16 @@ public sealed class RestartRulesTests
     }
 
     [Fact]
+    public void A_removed_member_is_told_to_move_its_data_only_without_join()
+    {
+        string byHand = RestartReasons.AfterRemoval(Plain with { DataDirectory = "/data/n3" });
+        Assert.Matches("another machine.*newer data directory.*members serve, stop its service.*move the 'member' folder out of /data/n3", byHand);
+
+        JoinSettings joining = Plain with { JoinUrls = [new Uri("http://n1:2380")] };
+        Assert.Equal("If it should be a member again, restart it. It then joins, or logs why it waits", RestartReasons.AfterRemoval(joining));
+    }
+
+    [Fact]
     public void A_copy_waits_while_its_original_runs_and_afterwards()
     {
         Assert.Equal(RestartVerdict.WaitAsCopy, Decide(Plain, new JoinNote(), Answer(3)));

@@ -128,6 +128,18 @@ internal sealed class DrillWorld : JoinWorld
 
     public override void OnSnapshotInstalled(MemberLife life) => Damage?.OnSnapshotInstalled(life);
 
+    /// <summary>With --join, the next process of the pod waits and gives its own advice.</summary>
+    public override void OnRemoved(MemberLife life)
+    {
+        if (!RunsWithJoin)
+        {
+            Pod pod = Pods.First(pod => pod.Host == life.Member);
+            _exits[pod.Volume] = (RestartReasons.AfterRemoval(JoinSettings.Of(OptionsOf(pod))), Scheduler.NowUs);
+        }
+
+        base.OnRemoved(life);
+    }
+
     /// <summary>A node that damage has stopped leaves a note, as in <see cref="ServerProgram"/>.</summary>
     public override void OnFailed(MemberLife life)
     {

@@ -30,6 +30,16 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
     [InlineData(nameof(MisleadingEpisodes.EmptyPlace))]
     public void A_misleading_disaster_ends_with_the_newest_data(string episode) =>
         JoinSeeds.RunAll([2], output, seed => DrillRun.RunWithLazyOperator(seed, episode: episode).Checks.Counts);
+
+    /// <summary>The seed runs without --join, and sets a replaced member back to its removed ID. Only its own message has a next step.</summary>
+    [Fact]
+    public void A_removed_member_that_comes_back_says_how_to_replace_it()
+    {
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll([1346752], output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts);
+
+        Assert.Contains("snapshots from before a replacement", totals.Keys);
+        Assert.Contains("members replaced on advice", totals.Keys);
+    }
 }
 
 /// <summary>Tests the lazy operator: it must find the planted bug, and none in the same seed without it.</summary>

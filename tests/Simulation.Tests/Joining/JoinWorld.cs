@@ -307,7 +307,7 @@ internal class JoinWorld : SimulatedWorld
     protected string OwnUrlOf(Pod pod) => HostAddresses.UrlOf(Scenario.ChangesAddresses ? Addresses.AddressOf(pod.Host.Id) : pod.HostName);
 
     /// <summary>The options of a pod's next start, from which the node's own code derives its <see cref="JoinSettings"/>.</summary>
-    private NodeOptions OptionsOf(Pod pod)
+    protected NodeOptions OptionsOf(Pod pod)
     {
         IEnumerable<Pod> members = pod.RunsAlone ? [pod] : pod.AddedTo ?? Pods.Take(pod.Size);
         string[] clusterFlags = string.Join(',', JoinUrlsOf(pod)) is { Length: > 0 } joinUrls

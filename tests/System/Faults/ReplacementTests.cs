@@ -37,12 +37,16 @@ public sealed class ReplacementTests : ClusterTest
         Tell($"seed {seed}: {run.Summary}");
     }
 
-    /// <summary>A removed member learns of its removal and stops, also when it is started again.</summary>
+    /// <summary>A removed member learns of its removal, says how to add it again and stops, also when it is started again.</summary>
     private static async Task ExpectEndAsync(ServerCluster cluster, ClusterMember removed)
     {
         Assert.Equal(0, await removed.Process.WaitForExitAsync());
         cluster.Launch(removed);
         await removed.Process.WaitForExitAsync();
         Assert.DoesNotContain("Unhandled exception", removed.Process.Output, StringComparison.Ordinal);
+        if (!ServerProgram.TargetIsEtcd)
+        {
+            Assert.Contains("add it as described under 'Replace a member'", removed.Process.Output, StringComparison.Ordinal);
+        }
     }
 }
