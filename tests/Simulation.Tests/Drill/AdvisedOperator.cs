@@ -68,7 +68,7 @@ internal sealed class AdvisedOperator(DrillWorld world, DrillChecks checks, Dril
         SetAside(others);
         histories.OnChosen(kept.Volume);
         checks.ClusterId = kept.Volume.ClusterId;
-        kept.ForcesCluster = true;
+        world.Force(kept);
         steps.Start(kept);
         _etcdctl.Disarm();
         Array.ForEach(others, _etcdctl.Add);

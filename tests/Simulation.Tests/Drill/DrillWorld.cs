@@ -128,6 +128,13 @@ internal sealed class DrillWorld : JoinWorld
 
     public override void OnSnapshotInstalled(MemberLife life) => Damage?.OnSnapshotInstalled(life);
 
+    /// <summary>An operator who forces a cluster has chosen that pod's data, and no longer follows the message of its last exit.</summary>
+    public void Force(Pod pod)
+    {
+        _exits.Remove(pod.Volume);
+        pod.ForcesCluster = true;
+    }
+
     /// <summary>With --join, the next process of the pod waits and gives its own advice.</summary>
     public override void OnRemoved(MemberLife life)
     {

@@ -253,7 +253,7 @@ internal sealed class LazyOperator(
             case StepKind.Force:
                 steps.Terminate(pods);
                 histories.OnChosen(pods[0].Volume);
-                pods[0].ForcesCluster = true;
+                world.Force(pods[0]);
                 steps.Start(pods);
                 break;
             case StepKind.Restore:
@@ -305,28 +305,24 @@ internal sealed class LazyOperator(
             return Attempt(() => _etcdctl.Promote(learner));
         }
 
-        foreach (Pod pod in down.OrderBy(pod => Etcdctl.FindMember(leader, pod) is not { IsLearner: true }).Take(1))
+        Pod? next = down.OrderBy(pod => Etcdctl.FindMember(leader, pod) is not { IsLearner: true }).FirstOrDefault();
+        if (next is not null && HasData(next))
         {
-            if (HasData(pod))
-            {
-                steps.Start(pod);
-            }
-            else
-            {
-                Replace(pod);
-            }
+            steps.Start(next);
+            return true;
         }
 
-        return down.Length > 0;
+        // A stopped learner can block every addition. Failures then count as idle looks, so that the operator opens the manual.
+        return next is not null && Replace(next);
     }
 
-    private void Replace(Pod pod)
+    private bool Replace(Pod pod)
     {
         var member = new KnownMember(0, pod.Name, []);
         IEnumerable<RecoveryStep> replacement = world.RunsWithJoin
             ? [RecoverySteps.SetAside(member), RecoverySteps.Start(member)]
             : RecoverySteps.Replace(member, []);
-        Attempt(() =>
+        return Attempt(() =>
         {
             foreach (RecoveryStep step in replacement)
             {
