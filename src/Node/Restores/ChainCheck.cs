@@ -151,6 +151,9 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
                 + "because a restore may otherwise still use them");
         }
 
+        string[] harmless = [.. files.Select(_files.HarmlessDamageOf).OfType<string>()];
+        lines.AddRange(harmless.Take(MaxNamedFiles).Select(static damage => $"  still usable: {damage}"));
+
         int uncheckedCount = files.Count(file => !_files.IsChecked(file));
         if (uncheckedCount > 0)
         {
@@ -158,7 +161,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             lines.Add($"  not checked for damage{limit}: {uncheckedCount} of {files.Length} files; --check all reads them");
         }
 
-        string? failure = problems.Length > 0 ? $"files of chain {chain.Name} are damaged, or belong to another timeline"
+        string? failure = problems.Length + harmless.Length > 0 ? $"files of chain {chain.Name} are damaged, or belong to another timeline"
             : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? DescribeGap(chain, periods)
             : uncheckedCount > 0 ? notChecked
             : null;

@@ -40,6 +40,12 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
         Assert.Contains("snapshots from before a replacement", totals.Keys);
         Assert.Contains("members replaced on advice", totals.Keys);
     }
+
+    [Theory]
+    [InlineData(7000029, nameof(MisleadingEpisodes.DamageBackups))] // The only usable base has damage after its header.
+    [InlineData(7000292, "replacements that fail")] // After a skipped step, a stopped learner blocks the addition of the third member.
+    public void A_seed_with_a_rare_event_ends_with_the_newest_data(int known, string counted) =>
+        Assert.Contains(counted, JoinSeeds.RunAll([known], output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts).Keys);
 }
 
 /// <summary>Tests the lazy operator: it must find the planted bug, and none in the same seed without it.</summary>

@@ -15,6 +15,9 @@ internal sealed class FileCheck(ChainStore store, BackupKey? key)
     /// <summary>The problem of each file that was read; null if it is intact. A later listing does not read these files again.</summary>
     private readonly Dictionary<ChainFile, string?> _results = [];
 
+    /// <summary>Damage after the header of a base. A restore reads only that header, so the file has no problem.</summary>
+    private readonly Dictionary<ChainFile, string> _harmlessDamage = [];
+
     /// <summary>The headers of the files that were read.</summary>
     private readonly Dictionary<ChainFile, PieceHeader> _headers = [];
 
@@ -29,6 +32,9 @@ internal sealed class FileCheck(ChainStore store, BackupKey? key)
     public void BeginListing() => _missing.Clear();
 
     public string? ProblemOf(ChainFile file) => _results.GetValueOrDefault(file) ?? _missing.GetValueOrDefault(file);
+
+    /// <summary>Null unless the file and its full backup were read, and can be used.</summary>
+    public string? HarmlessDamageOf(ChainFile file) => IsIntact(file) ? _harmlessDamage.GetValueOrDefault(file) : null;
 
     public bool IsChecked(ChainFile file) => _results.ContainsKey(file) || _missing.ContainsKey(file);
 
@@ -143,10 +149,17 @@ internal sealed class FileCheck(ChainStore store, BackupKey? key)
     {
         BackupKey? fileKey = KeyOf(file);
         PieceHeader? header = null;
-        await foreach (PieceFrame frame in store.ReadAsync(file, fileKey, cancellation))
+        try
         {
-            header ??= PieceHeader.Parser.ParseFrom(frame.Message.Span);
-            _decryptedChains.Add(file.Chain);
+            await foreach (PieceFrame frame in store.ReadAsync(file, fileKey, cancellation))
+            {
+                header ??= PieceHeader.Parser.ParseFrom(frame.Message.Span);
+                _decryptedChains.Add(file.Chain);
+            }
+        }
+        catch (DamagedPieceException error) when (file.Backup is not null && header is not null)
+        {
+            _harmlessDamage[file] = error.Message;
         }
 
         _headers[file] = header!;
