@@ -223,6 +223,17 @@ public sealed class BypassTests
         Assert.InRange((await node.Leases.TimeToLiveAsync(new LeaseTimeToLiveRequest { ID = 9 }, root)).TTL, 501, 1000);
     }
 
+    [Fact]
+    public async Task Asking_for_the_role_root_refuses_a_caller_who_is_no_user()
+    {
+        await using AuthNode node = await StartAsync();
+        ICallerService callers = node.Get<ICallerService>();
+        Assert.Equal(EtcdErrors.UserEmpty, await RpcMatrixTests.ErrorOfAsync(() => callers.IsRootAsync(CallContext.None).AsTask()));
+        await DeniedAsync(() => callers.IsRootAsync(new CallContext { CertificateUser = "unknown" }).AsTask());
+        Assert.False(await callers.IsRootAsync(await node.LoginAsync("alice", "apw")));
+        Assert.True(await callers.IsRootAsync(await node.LoginAsync("root", "rpw")));
+    }
+
     private static async Task<AuthNode> StartAsync()
     {
         AuthNode node = await AuthNode.StartAsync();
