@@ -69,6 +69,7 @@ internal static class PlanText
             .ThenBy(copy => copy.Name, StringComparer.Ordinal)
             .Select(copy => $"{NameOf(copy)}: {copy.Summary.Describe()}"
                 + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "")
+                + (copy.IsBlank ? ", not known to have had the cluster's state" : "")
                 + (copy.IsUnchecked ? ", not checked for damage" : "")
                 + (copy.State.Damage is null ? "" : ", damaged")
                 + (copy.StoreDiffers ? ", stopped because its store differs" : "")),
@@ -154,14 +155,18 @@ internal static class PlanText
     {
         AbsentMember[] unread = [.. facts.Absent.Where(absent => absent.Absence == Absence.Unread)];
         AbsentMember[] waiting = [.. facts.Absent.Where(absent => absent.Absence == Absence.Waiting)];
-        List<string> lines =
-        [
-            facts.Copies.Count == 0
-                ? "No data set could be read. Pass a running member that has data in --endpoints, the data directory of a stopped member "
-                    + "as --data-dir, or a backup location as --backup-dir, with the right --backup-key-file if it is encrypted."
-                : $"Do not delete any data. No data set can be chosen yet, because the data of {NamesOf([.. unread, .. waiting])} was not "
+        const string PassData = "Pass a running member that has data in --endpoints, the data directory of a stopped member "
+            + "as --data-dir, or a backup location as --backup-dir, with the right --backup-key-file if it is encrypted.";
+        List<string> lines = facts.Copies switch
+        {
+            [] => [$"No data set could be read. {PassData}"],
+            _ when facts.Copies.All(copy => copy.IsBlank) => [.. ExplainBlankCopies(facts), PassData],
+            _ =>
+            [
+                $"Do not delete any data. No data set can be chosen yet, because the data of {NamesOf([.. unread, .. waiting])} was not "
                     + "read and may be newer.",
-        ];
+            ],
+        };
         if (unread.Length > 0)
         {
             IEnumerable<string> urls = facts.Copies.Select(copy => copy.Address)
@@ -182,6 +187,17 @@ internal static class PlanText
         return lines;
     }
 
+    private static IEnumerable<string> ExplainBlankCopies(RecoveryFacts facts)
+    {
+        yield return "Do not delete any data. No data set can be chosen, because none that was read is known to have had the cluster's state.";
+        AbsentMember[] silent = [.. facts.Absent.Where(absent => absent.Absence == Absence.Silent)];
+        if (silent.Length > 0)
+        {
+            yield return $"If this cluster is new, start {NamesOf(silent)}, and repair the network if they do not connect. "
+                + "Otherwise the other members may have the data.";
+        }
+    }
+
     /// <summary>Names the data that a forced start or a restore would leave out.</summary>
     private static List<string> WarnOfUnseenData(RecoveryPlan plan)
     {
@@ -192,6 +208,14 @@ internal static class PlanText
             lines.Add($"{NamesOf(empty)} started without data. First check the volumes and the --data-dir setting, "
                 + "because data that is not mounted or was set aside may be newer. "
                 + "If you find such data, start the member with it, and repeat this command.");
+        }
+
+        DataCopy[] members = [.. plan.Facts.Copies.Where(copy => copy.Kind != CopyKind.Backup)];
+        if (members.Length > 0 && members.All(copy => copy.IsBlank) && plan.Options.Any(option => option.Remedy >= Remedy.Force))
+        {
+            lines.Add("No member that was read is known to have had the cluster's state, and the cluster may be serving. "
+                + "First repeat this command with the client URLs of the other members in --endpoints. "
+                + "Follow the rest of this plan only if their data is permanently lost.");
         }
 
         // A member that waits or is down does not read its place of backups, and each member may have its own.

@@ -155,7 +155,6 @@ public sealed class EtcdStateMachine
         }
 
         // The applied index is set after the stores are replaced, because readers wait for it. Watchers come last, because they read the new history.
-        Follow.Replace(state.Follow);
         Alarms.Restore(state.Alarms);
         Membership.Restore(state);
         Auth.Restore(state.Auth, prepared.AppliedIndex);
@@ -168,6 +167,8 @@ public sealed class EtcdStateMachine
             RebuildKeysAndLeases(state, nowMs);
         }
 
+        // A standby serves once its phase says that the first copy has ended, so the phase follows the users and the keys.
+        Follow.Replace(state.Follow);
         Limits.Restore(state.Limits);
         Runs.Restore(state.Runs);
         Terms.Restore(state);
@@ -378,7 +379,8 @@ public sealed class EtcdStateMachine
 
     private void LoadKeysAndLeases(PreparedRestore prepared, long nowMs)
     {
-        Leases.Restore(prepared.TakeLeases(), nowMs, isExpiryHeld: Follow.WriteError is not null);
+        bool isCopy = prepared.Tables.Follow is { Phase: not FollowTables.Types.Phase.Independent };
+        Leases.Restore(prepared.TakeLeases(), nowMs, isExpiryHeld: isCopy);
         Kv.OriginRecords.Load(prepared.Tables.Origins, prepared.Store.Origins, prepared.Store.LastOriginNumber);
         prepared.Store.LoadInto(Kv);
     }

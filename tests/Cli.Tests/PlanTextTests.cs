@@ -168,6 +168,17 @@ public sealed class PlanTextTests
             "/data has the data of a1 (http://n1:2380), a member of another cluster. This plan assumes that n1", screen, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void A_restore_beside_only_blank_members_first_asks_for_the_others(long keys, bool asks)
+    {
+        DataCopy added = Member(3, state => state with { Members = [] }) with { Summary = new CopySummary(1, 0, keys, Term: 0, LastIndex: 0) };
+        var backup = new DataCopy(CopyKind.Backup, "chain 1", new CopySummary(20, 1000, 19, Term: 0, LastIndex: 0), AppliedIndex: 25);
+
+        Assert.Equal(asks, Print([added, backup]).Contains("with the client URLs of the other members", StringComparison.Ordinal));
+    }
+
     private static DataCopy Damaged(ulong id) => Member(id, state => state with { Damage = Damage });
 
     private static DataCopy Member(ulong id, Func<MemberState, MemberState> change) =>

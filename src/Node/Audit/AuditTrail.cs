@@ -55,7 +55,7 @@ internal sealed class AuditTrail(
 
     public ValueTask<TResponse> ReadAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, ValueTask<TResponse>> call)
         where TRequest : notnull =>
-        options.WithReads || authorizer.IsOn ? LogReadAsync(method, request, context, call) : call(request, context);
+        options.WithReads || authorizer.IsAuthenticationEnabled ? LogReadAsync(method, request, context, call) : call(request, context);
 
     public ValueTask<TResponse> ReadAsync<TResponse>(string method, CallContext context, Func<CallContext, ValueTask<TResponse>> call) =>
         ReadAsync(method, call, context, static (call, context) => call(context));
@@ -63,7 +63,7 @@ internal sealed class AuditTrail(
     /// <summary>Runs a read with a streamed response. The call is logged when the first part of the response arrives.</summary>
     public IAsyncEnumerable<TResponse> ReadStreamAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, IAsyncEnumerable<TResponse>> call)
         where TRequest : notnull =>
-        options.WithReads || authorizer.IsOn ? LogStreamAsync(method, request, context, call, isChange: false) : call(request, context);
+        options.WithReads || authorizer.IsAuthenticationEnabled ? LogStreamAsync(method, request, context, call, isChange: false) : call(request, context);
 
     /// <summary>Runs an administrative call with a streamed response. The call is logged when the response ends.</summary>
     public IAsyncEnumerable<TResponse> ChangeStreamAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, IAsyncEnumerable<TResponse>> call)
@@ -312,7 +312,7 @@ internal sealed class AuditTrail(
 
     /// <summary>Returns the user of the token or the certificate; empty for a call without either.</summary>
     private string UserOf(CallContext context) =>
-        authorizer.NameOf(context) is { Length: > 0 } user ? user : authorizer.IsOn ? "" : context.CertificateUser ?? "";
+        authorizer.NameOf(context) is { Length: > 0 } user ? user : authorizer.IsAuthenticationEnabled ? "" : context.CertificateUser ?? "";
 
     /// <summary>Returns the login of Basic authentication if its password was wrong or there were too many attempts; otherwise null.</summary>
     private static AuthenticateRequest? FailedLoginOf(CallContext context, EtcdException failure) =>

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Security;
+using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -10,7 +11,8 @@ using WebEtcd.StateMachine.Auth;
 namespace WebEtcd.Node.Busiest;
 
 /// <summary>Reports the busiest keys, folders and clients from this member's counts, by the rights of the caller.</summary>
-internal sealed class BusiestService(WriteHistory history, StateReader reader, Authorizer authorizer, AuthStore auth) : IBusiestService
+internal sealed class BusiestService(WriteHistory history, StateReader reader, KeyReadBarrier barrier, Authorizer authorizer, AuthStore auth)
+    : IBusiestService
 {
     public async ValueTask<BusiestReport> ReadAsync(BusiestQuery query, CallContext context)
     {
@@ -18,6 +20,8 @@ internal sealed class BusiestService(WriteHistory history, StateReader reader, A
         {
             throw new EtcdException(StatusCode.InvalidArgument, $"a list has 1 to {BusiestQuery.MaxLimit} rows");
         }
+
+        await barrier.WaitForStateAsync(context);
 
         // On the thread pool, because the caller may be the circuit of a page.
         return await Task.Run(() => ReadAsUserAsync(query, context), context.Cancellation);

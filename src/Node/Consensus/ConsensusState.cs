@@ -104,6 +104,8 @@ internal sealed class ConsensusState(MonotonicClock clock, int electionTimeoutMs
     /// <summary>While this proof is valid, reads need no confirmation by a quorum.</summary>
     public SoleVoterProof SoleVoter { get; } = new();
 
+    public ClusterStateProof ClusterState { get; } = new();
+
     public WritePressure Pressure { get; } = pressure;
 
     /// <summary>Set by <see cref="Divergence"/>, on any thread, and never reset.</summary>

@@ -120,6 +120,7 @@ internal sealed class ReadIndexCoordinator(
     {
         if (_closeError is null && state.SoleVoter.IsValid)
         {
+            state.ClusterState.OnReadRound();
             return Task.CompletedTask;
         }
 
@@ -209,6 +210,7 @@ internal sealed class ReadIndexCoordinator(
                     _lastRounds.Add(new ReadRoundTimes(first.Round.RequestedAt, first.Round.LeaderChangedAt, first.Round.ConfirmedAt, Stopwatch.GetTimestamp()));
                 }
 
+                state.ClusterState.OnReadRound();
                 state.Trace?.OnReadReleased(first.Round, first.Index);
                 first.Round.Completion.TrySetResult();
             }

@@ -90,15 +90,17 @@ internal sealed class FollowService(
         }
 
         // The caller's access may have ended in the entries that arrive here. A later check could stop a takeover halfway.
+        // The phase is read first, because the end of the first copy brings the users.
         await cluster.CatchUpAsync(cancellation);
+        FollowTables? follow = cluster.Follow;
         await authorizer.RequireRootAsync(call);
-        if (options.FencesSource && cluster.Follow is { Phase: Phase.Independent } former)
+        if (options.FencesSource && follow is { Phase: Phase.Independent } former)
         {
             yield return await FenceAfterwardsAsync(former, cancellation);
             yield break;
         }
 
-        ulong id = await BeginAsync(options, cancellation);
+        ulong id = await BeginAsync(follow, options, cancellation);
         int shown = 0;
         TakeOverStep? last = null;
         while (true)
@@ -262,11 +264,11 @@ internal sealed class FollowService(
         return new TakeOverStep(Step, TakeOverStepState.Failed, $"{reason}. The leader keeps trying.");
     }
 
-    private async Task<ulong> BeginAsync(TakeOverOptions options, CancellationToken cancellation)
+    private async Task<ulong> BeginAsync(FollowTables? follow, TakeOverOptions options, CancellationToken cancellation)
     {
-        if (cluster.Follow is not { Phase: Phase.Following } follow)
+        if (follow is not { Phase: Phase.Following })
         {
-            throw Refused(PhaseOf(cluster.CurrentPhase) switch
+            throw Refused(PhaseOf(follow?.Phase) switch
             {
                 FollowPhase.Copying => "the initial replication is not complete",
                 FollowPhase.TakingOver => "a takeover is already running",

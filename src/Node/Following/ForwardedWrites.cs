@@ -96,7 +96,8 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
 }
 
 /// <summary>Keys and transactions of a cluster that forwards writes: reads are answered here.</summary>
-internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteForwarder forwarder, Authorizer authorizer, EtcdStateMachine machine) : IKeyValueService
+internal sealed class ForwardingKeyValueService(
+    IKeyValueService inner, WriteForwarder forwarder, ForwardingGuard guard, Authorizer authorizer, EtcdStateMachine machine) : IKeyValueService
 {
     public ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => inner.RangeAsync(request, context);
 
@@ -107,6 +108,7 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
             return await inner.PutAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await CheckAsync(new RequestOp { RequestPut = request }, context);
         return await forwarder.SendAsync(SourceMethods.Put, request, context, inner.PutAsync, static response => response.Header);
     }
@@ -118,6 +120,7 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
             return await inner.DeleteRangeAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await CheckAsync(new RequestOp { RequestDeleteRange = request }, context);
         return await forwarder.SendAsync(SourceMethods.DeleteRange, request, context, inner.DeleteRangeAsync, static response => response.Header);
     }
@@ -129,6 +132,7 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
             return await inner.TxnAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await CheckAsync(request, context);
         return await forwarder.SendAsync(SourceMethods.Txn, request, context, inner.TxnAsync, static response => response.Header);
     }
@@ -140,6 +144,7 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
             return await inner.CompactAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await authorizer.RequireRootAsync(context);
         return await forwarder.SendAsync(SourceMethods.Compact, request, context, inner.CompactAsync, static response => response.Header);
     }
@@ -153,7 +158,8 @@ internal sealed class ForwardingKeyValueService(IKeyValueService inner, WriteFor
 }
 
 /// <summary>Leases of a cluster that forwards writes. The source counts them down, so it also answers questions about them.</summary>
-internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder forwarder, Authorizer authorizer, EtcdStateMachine machine) : ILeaseService
+internal sealed class ForwardingLeaseService(
+    ILeaseService inner, WriteForwarder forwarder, ForwardingGuard guard, Authorizer authorizer, EtcdStateMachine machine) : ILeaseService
 {
     /// <summary>Each renewal opens a stream at the source, and may have to log in there. So those of one client go one at a time.</summary>
     private readonly ForwardingLimiter _renewals = new(maxSlots: int.MaxValue, maxSlotsPerStream: 1);
@@ -165,6 +171,7 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.GrantAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await authorizer.RequireUserAsync(context);
         return await forwarder.SendAsync(SourceMethods.LeaseGrant, request, context, inner.GrantAsync, static response => response.Header);
     }
@@ -176,6 +183,7 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.RevokeAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await CheckAsync(request.ID, context);
         return await forwarder.SendAsync(SourceMethods.LeaseRevoke, request, context, inner.RevokeAsync, static response => response.Header);
     }
@@ -187,6 +195,7 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.KeepAliveAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await _renewals.TakeAsync(context);
         try
         {
@@ -212,6 +221,7 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.TimeToLiveAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await authorizer.RequireUserAsync(context);
         LeaseTimeToLiveResponse response = await forwarder.SendAsync(SourceMethods.LeaseTimeToLive, request, context, inner.TimeToLiveAsync, static response => response.Header);
         if (authorizer.IsOn && response.Keys.Count > 0)
@@ -229,6 +239,7 @@ internal sealed class ForwardingLeaseService(ILeaseService inner, WriteForwarder
             return await inner.LeasesAsync(request, context);
         }
 
+        await guard.RequireUsersAsync(context);
         await authorizer.RequireAsync(context, machine, static (machine, _, identity) => machine.CheckLeaseListPermissions(identity));
         return await forwarder.SendAsync(SourceMethods.LeaseLeases, request, context, inner.LeasesAsync, static response => response.Header);
     }

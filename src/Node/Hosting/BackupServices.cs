@@ -111,8 +111,13 @@ internal sealed class ContinuousBackupService : BackgroundService
 
 /// <param name="history">Null on a node that keeps no history of events.</param>
 internal sealed class BackupMember(
-    NodeIdentity identity, NodeStorage storage, ConsensusState consensus, ReadIndexCoordinator reads, BackupStream content, EventHistory? history = null)
-    : IBackupMember
+    NodeIdentity identity,
+    NodeStorage storage,
+    ConsensusState consensus,
+    ReadIndexCoordinator reads,
+    StandbyGuard standby,
+    BackupStream content,
+    EventHistory? history = null) : IBackupMember
 {
     public NodeIdentity Identity => identity;
 
@@ -123,6 +128,8 @@ internal sealed class BackupMember(
     public ulong LeaderId => consensus.LeaderId;
 
     public bool IsStalled => (consensus.Leader.IsStalled && storage.DiskWaits.IsHanging) || consensus.DiskHold.IsSilent;
+
+    public bool HasKeys => standby.HasKeys;
 
     public ScratchFiles Scratch => storage.Scratch;
 

@@ -47,6 +47,7 @@ internal sealed class CoreServices : IDisposable
     {
         (EtcdStateMachine machine, ReadIndexCoordinator reads, TimeProvider time) = (parts.Machine, parts.Reads, parts.Clock.Time);
         _passwords = new PasswordChecker(security.BcryptCost, time);
+        var state = new StateBarrier(parts.State, reads);
         Authorizer = new Authorizer(
             machine.Auth,
             node.Tokens,
@@ -54,17 +55,18 @@ internal sealed class CoreServices : IDisposable
             new NamedTokens(machine, reads, time, security),
             new Logins(machine.Auth, reads, _passwords, new FailedLogins(time, NullLogger<FailedLogins>.Instance)),
             new SignOutList(time),
+            state,
             reads);
         var standby = StandbyGuard.WithoutSource(machine);
         Proposer = new Proposer(
-            parts.Tracker, parts.Inbox, parts.Apply, parts.State, Authorizer, machine.Auth, standby,
+            parts.Tracker, parts.Inbox, parts.Apply, parts.State, state, Authorizer, machine.Auth, standby,
             slowRequests: null, admission: null, limits: null, security);
         Quota = new QuotaCheck(machine, node.State.Storage, Proposer, parts.Headers, limits: null, memory: null);
-        LearnerGuard = new LearnerGuard(machine, parts.Headers.MemberId, standby);
+        LearnerGuard = new LearnerGuard(machine, parts.Headers.MemberId, state, standby);
         Keys = new KeyValueService(
             new StateReader(machine, parts.FailStop, memory: null, time),
             Proposer,
-            new KeyReadBarrier(reads, standby),
+            new KeyReadBarrier(reads, state, standby),
             parts.Headers,
             Quota,
             node.State.Compaction,
@@ -82,7 +84,7 @@ internal sealed class CoreServices : IDisposable
         var retries = new LeaderRetries(reads, parts.Clock);
         Renewals = new RenewalRouter(renewer, leaderCalls, retries);
         Leases = new LeaseService(
-            machine, Proposer, renewer, Renewals, retries, reads, parts.Headers, leaderCalls, LearnerGuard, Authorizer, parts.Clock,
+            machine, Proposer, renewer, Renewals, retries, reads, state, parts.Headers, leaderCalls, LearnerGuard, Authorizer, parts.Clock,
             memory: null, budget: null);
     }
 

@@ -41,8 +41,19 @@ internal static class FollowAccess
     {
         services.AddSingleton(_ => new SourceConnection(options));
         services.AddSingleton(CreateForwarder);
-        services.AddSingleton(p => new ForwardingKeyValueService(p.GetRequiredService<KeyValueService>(), p.GetRequiredService<WriteForwarder>(), p.GetRequiredService<Authorizer>(), p.GetRequiredService<EtcdStateMachine>()));
-        services.AddSingleton(p => new ForwardingLeaseService(p.GetRequiredService<LeaseService>(), p.GetRequiredService<WriteForwarder>(), p.GetRequiredService<Authorizer>(), p.GetRequiredService<EtcdStateMachine>()));
+        services.AddSingleton<ForwardingGuard>();
+        services.AddSingleton(p => new ForwardingKeyValueService(
+            p.GetRequiredService<KeyValueService>(),
+            p.GetRequiredService<WriteForwarder>(),
+            p.GetRequiredService<ForwardingGuard>(),
+            p.GetRequiredService<Authorizer>(),
+            p.GetRequiredService<EtcdStateMachine>()));
+        services.AddSingleton(p => new ForwardingLeaseService(
+            p.GetRequiredService<LeaseService>(),
+            p.GetRequiredService<WriteForwarder>(),
+            p.GetRequiredService<ForwardingGuard>(),
+            p.GetRequiredService<Authorizer>(),
+            p.GetRequiredService<EtcdStateMachine>()));
         services.AddSingleton<IKeyValueService>(p => p.GetRequiredService<ForwardingKeyValueService>());
         services.AddSingleton<ILeaseService>(p => p.GetRequiredService<ForwardingLeaseService>());
         services.AddSingleton(p => new LeaseQueue(p.GetRequiredService<ForwardingKeyValueService>(), p.GetRequiredService<WatchService>(), p.GetRequiredService<ForwardingLeaseService>()));

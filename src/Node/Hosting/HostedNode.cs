@@ -39,7 +39,7 @@ internal sealed partial class HostedNode(
     /// <summary>
     /// The client port opens when this method returns: after all committed entries are applied, since reads would be stale before,
     /// and after the <see cref="AnnouncementWait"/>. Without a quorum, the port opens after <see cref="QuorumTimeout"/>,
-    /// so that the dashboard can show which members are missing.
+    /// so that the dashboard can show which members are missing. The <see cref="StateBarrier"/> then holds the calls that need more.
     /// </summary>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -187,12 +187,12 @@ internal sealed partial class HostedNode(
         ulong directoryId = node.Peers.DataDirectories.Own.Id;
         if (mustAnnounce || announcement.DiffersFrom(node.State.Machine.Membership.Find(memberId), directoryId))
         {
-            await proposer.ProposeAsync<EmptyResponse>(announcement.ToRequest(memberId, directoryId), context);
+            await proposer.AnnounceAsync(announcement.ToRequest(memberId, directoryId), context);
         }
 
         if (node.State.Machine.Membership.ClusterVersion != ApiVersion.EtcdCluster)
         {
-            await proposer.ProposeAsync<EmptyResponse>(
+            await proposer.AnnounceAsync(
                 new InternalRaftRequest { ClusterVersionSet = new ClusterVersionSetRequest { Ver = ApiVersion.EtcdCluster } }, context);
         }
     }

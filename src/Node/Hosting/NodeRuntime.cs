@@ -247,6 +247,16 @@ internal sealed class NodeRuntime : IDisposable
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;
         state.DurableIndex = log.LastIndex;
+        byte[] restoreRecord = storage.RestoreFile.Read();
+        ulong storedCommit = recovered.HardState.Commit;
+        bool isReplaying = true;
+        void ObserveReplay()
+        {
+            state.ClusterState.OnStoredState(machine.Membership, identity.MemberId, isRestored: restoreRecord.Length > 0);
+            isReplaying = machine.AppliedIndex < storedCommit;
+        }
+
+        ObserveReplay();
 
         // Requests that wait for consensus.
         var tracker = new ProposalTracker(
@@ -283,6 +293,11 @@ internal sealed class NodeRuntime : IDisposable
             AfterBatch = index =>
             {
                 environment.BatchApplied?.Invoke();
+                if (isReplaying)
+                {
+                    ObserveReplay();
+                }
+
                 reads.OnApplied(index);
                 quotaWarning.Observe();
                 alarmNotices.Observe();
@@ -312,7 +327,7 @@ internal sealed class NodeRuntime : IDisposable
         var directories = new MemberDirectories(storage, machine, isLogNew: lastLogTerm <= MembershipEntry.FoundingTerm, loggers.CreateLogger<MemberDirectories>());
         bool IsCheckpointOverdue() => storage.IsCheckpointOverdue;
         var admission = new PeerAdmission(memory.Peers, IsCheckpointOverdue, environment.IsSingleThreaded ? 0 : options.Raft.HeartbeatIntervalMs);
-        string restore = RestoreRecords.Parse(storage.RestoreFile.Read())?.ToArguments() ?? "";
+        string restore = RestoreRecords.Parse(restoreRecord)?.ToArguments() ?? "";
         var memberNames = new KnownMemberNames(machine.Membership, start, options);
         var eventText = new RaftEventText(identity.MemberId, memberNames.Of);
         var trace = new RaftEvents(events, eventText, options.Raft.HeartbeatIntervalMs, clock.Time);

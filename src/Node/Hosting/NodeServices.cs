@@ -80,9 +80,11 @@ internal static partial class NodeServices
         services.AddSingleton<RefusalFindings>();
         services.AddSingleton<MissingMemberAdvice>();
         services.AddSingleton<ChangeTimeFindings>();
+        services.AddSingleton<CatchUpFindings>();
         services.AddSingleton<IFindingSource>(p => new NodeFindings(
             p.GetRequiredService<AuthStore>(),
             [
+                p.GetRequiredService<CatchUpFindings>(),
                 p.GetRequiredService<CertificateFindings>(),
                 .. p.GetServices<AuthenticationGate>(),
                 new FileLimitFindings(OpenFileLimit.Current),
@@ -233,10 +235,14 @@ internal static partial class NodeServices
             p.GetRequiredService<NodeIdentity>(),
             p.GetRequiredService<TimeProvider>()));
         services.AddSingleton(FollowServices.CreateGuard);
+        services.AddSingleton<StateBarrier>();
         services.AddSingleton<KeyReadBarrier>();
         services.AddSingleton<Proposer>();
         services.AddSingleton(p => new LearnerGuard(
-            p.GetRequiredService<EtcdStateMachine>(), p.GetRequiredService<NodeIdentity>().MemberId, p.GetRequiredService<StandbyGuard>()));
+            p.GetRequiredService<EtcdStateMachine>(),
+            p.GetRequiredService<NodeIdentity>().MemberId,
+            p.GetRequiredService<StateBarrier>(),
+            p.GetRequiredService<StandbyGuard>()));
         services.AddSingleton<LeaderCalls>();
         services.AddSingleton<ReconfigurationCheck>();
         services.AddSingleton<LeadershipTransfer>();

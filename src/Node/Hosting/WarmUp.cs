@@ -111,6 +111,7 @@ internal sealed class WarmUp : IDisposable
     {
         var state = new ConsensusState(_clock, electionTimeoutMs: 0, new WritePressure(_clock.Time)) { LeaderId = MemberId, Term = Term };
         state.SoleVoter.Establish();
+        state.ClusterState.OnReadRound();
         var machine = new EtcdStateMachine(StateMachineOptions.CreateOffline(), new MemoryRevisions());
         var tracker = new ProposalTracker(MemberId, DateTimeOffset.UnixEpoch, _clock, MaxBytes, TimeoutMs);
         var apply = new ApplyLoop(machine, tracker, _clock, state, static _ => { })

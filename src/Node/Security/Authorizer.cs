@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Security;
 /// <summary>
 /// Identifies callers and checks what they may do outside of the log: reads, watches, and requests for root. Requests that go through the log are authorized
 /// when they are applied. While authentication is off, most code only reads <see cref="IsOn"/>, to save time.
+/// A member without the cluster's state does not know its users, so every check waits for that state unless it says otherwise.
 /// </summary>
 internal sealed class Authorizer(
     AuthStore auth,
@@ -18,18 +19,22 @@ internal sealed class Authorizer(
     NamedTokens namedTokens,
     Logins logins,
     SignOutList signOuts,
+    StateBarrier barrier,
     ReadIndexCoordinator reads) : ICallerService
 {
     private const int MaxAttempts = 10;
 
-    /// <summary>Whether authentication is on.</summary>
-    public bool IsOn => auth.IsEnabled;
+    /// <summary>
+    /// Whether authentication is on, or may be on. The order of the reads matters: the state can arrive between them, and bring the users.
+    /// </summary>
+    public bool IsOn => !barrier.HasState || auth.IsEnabled;
 
-    bool ICallerService.IsAuthenticationEnabled => IsOn;
+    /// <summary>Whether authentication is on in what this member has applied. It permits nothing that needs the cluster's state.</summary>
+    public bool IsAuthenticationEnabled => auth.IsEnabled;
 
     async ValueTask<string> ICallerService.NameAsync(CallContext context)
     {
-        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        (AuthState state, AuthIdentity identity) = await IdentifyLocallyAsync(context);
         ThrowIfError(state.CheckUser(identity));
         if (context.IsFromPage && state.IsEnabled && identity.Revision < state.Revision)
         {
@@ -42,7 +47,7 @@ internal sealed class Authorizer(
 
     async ValueTask<bool> ICallerService.IsRootAsync(CallContext context)
     {
-        (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        (AuthState state, AuthIdentity identity) = await IdentifyLocallyAsync(context);
         ThrowIfError(state.CheckUser(identity));
         return state.CheckRoot(identity) is null;
     }
@@ -75,16 +80,16 @@ internal sealed class Authorizer(
 
     /// <summary>Returns the name of the user for display; empty if there is no user or the token is invalid. Does not extend the life of the token.</summary>
     public string NameOf(string? token, string? certificateUser) =>
-        !IsOn ? "" : (token is null ? certificateUser : OwnerOf(token)) ?? "";
+        !auth.IsEnabled ? "" : (token is null ? certificateUser : OwnerOf(token)) ?? "";
 
     /// <summary>Like the other overload, but also knows the sessions that pages began without a quorum.</summary>
     public string NameOf(CallContext context) =>
-        IsOn && context is { IsFromPage: true, Token: { } token } && sessions.NameOf(token, auth.State) is { } owner
+        auth.IsEnabled && context is { IsFromPage: true, Token: { } token } && sessions.NameOf(token, auth.State) is { } owner
             ? owner
             : NameOf(context.Token, context.CertificateUser);
 
     /// <summary>Returns the name of the caller's named token for display; empty if the caller has no valid one.</summary>
-    public string TokenNameOf(string? token) => (IsOn && token is not null ? FindNamedToken(token)?.Name : null) ?? "";
+    public string TokenNameOf(string? token) => (auth.IsEnabled && token is not null ? FindNamedToken(token)?.Name : null) ?? "";
 
     /// <summary>Returns the header that names the caller in a log entry.</summary>
     /// <exception cref="EtcdException">The caller's named token has ended, or its limits forbid the request.</exception>
@@ -96,6 +101,14 @@ internal sealed class Authorizer(
     public async ValueTask RequireUserAsync(CallContext context)
     {
         (AuthState state, AuthIdentity identity) = await IdentifyWithStateAsync(context);
+        ThrowIfError(state.CheckUser(identity));
+    }
+
+    /// <summary>Like <see cref="RequireUserAsync"/>, but does not wait for the cluster's state. Only for answers with names and numbers.</summary>
+    /// <exception cref="EtcdException">The caller is not a valid user in what this member has applied.</exception>
+    public async ValueTask RequireLocalUserAsync(CallContext context)
+    {
+        (AuthState state, AuthIdentity identity) = await IdentifyLocallyAsync(context);
         ThrowIfError(state.CheckUser(identity));
     }
 
@@ -119,15 +132,13 @@ internal sealed class Authorizer(
     /// <summary>
     /// Checks the role root after this member has caught up with its leader. Call it before a change of users, roles, members or folder limits:
     /// a lagging member still accepts logins and roles that have ended, and the state machine does not notice that for these changes.
+    /// While authentication is off, it waits only for the first read round, which may bring <c>auth enable</c>.
     /// </summary>
     /// <exception cref="EtcdException">The caller does not have the root role, or this member cannot reach a quorum.</exception>
     public async ValueTask RequireCurrentRootAsync(CallContext context)
     {
-        if (IsOn)
-        {
-            await reads.ConfirmAsync(context);
-            await RequireRootAsync(context);
-        }
+        await (IsOn ? reads.ConfirmAsync(context) : barrier.CatchUpToWriteAsync(context));
+        await RequireRootAsync(context);
     }
 
     /// <summary>Like <see cref="RequireCurrentRootAsync"/>, for a change of the caller's own account.</summary>
@@ -225,12 +236,29 @@ internal sealed class Authorizer(
     }
 
     /// <summary>Comes before keys and the rights of root. Status and findings do without it, because they are needed most without a quorum.</summary>
-    private ValueTask CatchUpAsync(CallContext context) => IsOn && context.Token is { } token
+    private ValueTask CatchUpAsync(CallContext context) => barrier.HasState ? CatchUpWithTokenAsync(context) : CatchUpWithoutStateAsync(context);
+
+    private async ValueTask CatchUpWithoutStateAsync(CallContext context)
+    {
+        await barrier.WaitAsync(context);
+        await CatchUpWithTokenAsync(context);
+    }
+
+    private ValueTask CatchUpWithTokenAsync(CallContext context) => auth.IsEnabled && context.Token is { } token
         ? namedTokens.CatchUpAsync(BasicCredentials.Parse(token)?.Password ?? token, context)
         : default;
 
     /// <summary>Returns the caller, and the state in which to check the caller's permissions.</summary>
-    private async ValueTask<(AuthState State, AuthIdentity Identity)> IdentifyWithStateAsync(CallContext context)
+    private ValueTask<(AuthState State, AuthIdentity Identity)> IdentifyWithStateAsync(CallContext context) =>
+        barrier.HasState ? IdentifyLocallyAsync(context) : IdentifyAfterWaitAsync(context);
+
+    private async ValueTask<(AuthState State, AuthIdentity Identity)> IdentifyAfterWaitAsync(CallContext context)
+    {
+        await barrier.WaitAsync(context);
+        return await IdentifyLocallyAsync(context);
+    }
+
+    private async ValueTask<(AuthState State, AuthIdentity Identity)> IdentifyLocallyAsync(CallContext context)
     {
         for (int attempt = 1; ; attempt++)
         {

@@ -8,10 +8,11 @@ using WebEtcd.StateMachine.Auth;
 namespace WebEtcd.Node.Services;
 
 /// <summary>Users and roles, with linearizable reads. Root sees all users, other users only themselves.</summary>
-internal sealed class AccessService(AuthStore auth, Authorizer authorizer, ReadIndexCoordinator reads) : IAccessService
+internal sealed class AccessService(AuthStore auth, Authorizer authorizer, KeyReadBarrier barrier, ReadIndexCoordinator reads) : IAccessService
 {
     public async ValueTask<AccessOverview> OverviewAsync(CallContext context)
     {
+        await barrier.WaitForStateAsync(context);
         await reads.WaitAsync(context);
         (AuthState state, AuthIdentity caller, bool isRoot) = await IdentifyCallerAsync(context);
         return caller.IsLimited ? AccessReport.OfToken(state, caller.User!, caller.Token!) : AccessReport.Of(state, caller.User, all: isRoot);
@@ -19,6 +20,7 @@ internal sealed class AccessService(AuthStore auth, Authorizer authorizer, ReadI
 
     public async ValueTask<AccessAnswer> ExplainAsync(AccessQuery query, CallContext context)
     {
+        await barrier.WaitForStateAsync(context);
         await reads.WaitAsync(context);
         (AuthState state, AuthIdentity caller, bool isRoot) = await IdentifyCallerAsync(context);
         if (!isRoot && caller.User != query.User)

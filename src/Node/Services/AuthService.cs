@@ -39,7 +39,7 @@ internal sealed class AuthService(
     /// </summary>
     public async ValueTask<AuthStatusResponse> StatusAsync(AuthStatusRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await authorizer.IdentifyAsync(context);
         await reads.WaitAsync(context);
         AuthState state = auth.State;
@@ -48,7 +48,7 @@ internal sealed class AuthService(
 
     public async ValueTask<AuthenticateResponse> AuthenticateAsync(AuthenticateRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await reads.WaitAsync(context);
         if (auth.IsEnabled && await namedTokens.VerifyAsync(request.Password, request.Name, context) is not null)
         {
@@ -85,7 +85,7 @@ internal sealed class AuthService(
 
     public async ValueTask<AuthUserAddResponse> UserAddAsync(AuthUserAddRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         var userAdd = new AuthUserAddRequest { Name = request.Name, Options = request.Options };
         if (request.Options is not { NoPassword: true })
@@ -107,7 +107,7 @@ internal sealed class AuthService(
 
     public async ValueTask<AuthUserChangePasswordResponse> UserChangePasswordAsync(AuthUserChangePasswordRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         var change = new AuthUserChangePasswordRequest { Name = request.Name };
         if (request.Password.Length > 0)
@@ -166,7 +166,7 @@ internal sealed class AuthService(
     private async ValueTask<TResponse> RunRootRequestAsync<TResponse>(InternalRaftRequest entry, Func<TResponse, ResponseHeader> headerOf, CallContext context)
         where TResponse : class, IMessage
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         return await ProposeAsync(entry, headerOf, context);
     }
@@ -175,7 +175,7 @@ internal sealed class AuthService(
     private async ValueTask<TResponse> RunUserRequestAsync<TResponse>(InternalRaftRequest entry, Func<TResponse, ResponseHeader> headerOf, CallContext context)
         where TResponse : class, IMessage
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireUnlimitedAsync(context);
         return await ProposeAsync(entry, headerOf, context);
     }

@@ -45,13 +45,21 @@ internal sealed partial class ClusterService(
             + "Check that the other voter runs and has caught up, pause large writes, and try again.",
     };
 
+    /// <summary>A founder lists the founders before it has the cluster's state, so that the missing ones can be seen.</summary>
     public async ValueTask<MemberListResponse> MemberListAsync(MemberListRequest request, CallContext context)
     {
+        if (stateMachine.Membership.Find(headers.MemberId) is null)
+        {
+            await learnerGuard.RequireVoterAsync(context);
+        }
+
         learnerGuard.RequireVoter();
-        await authorizer.RequireUserAsync(context);
+        await authorizer.RequireLocalUserAsync(context);
         if (request.Linearizable)
         {
+            // The wait may bring 'auth enable'.
             await reads.WaitAsync(context);
+            await authorizer.RequireUserAsync(context);
         }
 
         return List();
@@ -67,7 +75,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberAddResponse> MemberAddAsync(MemberAddRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         ulong id = ClusterIds.MemberId(urls, options.InitialClusterToken, clock.Time.GetUtcNow());
@@ -82,7 +90,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberRemoveResponse> MemberRemoveAsync(MemberRemoveRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         var change = MembershipChange.OfId(MembershipChangeKind.Remove, request.ID);
         await CheckAsync(() => reconfigurationCheck.CheckRemove(FindMember(request.ID)) ?? stateMachine.Membership.Check(change), context);
@@ -100,7 +108,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberUpdateResponse> MemberUpdateAsync(MemberUpdateRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         var change = new MembershipChange(MembershipChangeKind.Update, new MemberRecord(request.ID, "", urls, [], IsLearner: false));
@@ -110,7 +118,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberPromoteResponse> MemberPromoteAsync(MemberPromoteRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         if (leader.IsLeader)
         {

@@ -39,9 +39,13 @@ internal sealed class KeyValueService(
         ThrowIfError(RequestValidator.Check(request));
         long start = Stopwatch.GetTimestamp();
         reads.RequireServing(context);
-        if (!request.Serializable)
+        if (request.Serializable)
         {
-            learnerGuard.RequireVoter();
+            await reads.WaitForStateAsync(context);
+        }
+        else
+        {
+            await learnerGuard.RequireVoterAsync(context);
             await reads.WaitAsync(context);
         }
 
@@ -76,7 +80,7 @@ internal sealed class KeyValueService(
 
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         ThrowIfError(RequestValidator.Check(request));
         long start = Stopwatch.GetTimestamp();
         var entry = new InternalRaftRequest { Put = request };
@@ -89,7 +93,7 @@ internal sealed class KeyValueService(
 
     public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         ThrowIfError(RequestValidator.Check(request));
         long start = Stopwatch.GetTimestamp();
         await PreviousValues.CheckAsync(request, context);
@@ -101,14 +105,13 @@ internal sealed class KeyValueService(
 
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        // A step of a run changes the table of runs, even if it has no operation.
+        bool isRead = context.RunStep is null && TxnKind.IsReadOnly(request);
+        await (isRead ? learnerGuard.RequireVoterAsync(context) : learnerGuard.RequireProposerAsync(context));
         reads.RequireServing(context);
         ThrowIfError(RequestValidator.Check(request, context.RunStep is null ? limits.MaxTxnOps : int.MaxValue));
         long start = Stopwatch.GetTimestamp();
         TxnResponse response;
-
-        // A step of a run changes the table of runs, even if it has no operation.
-        bool isRead = context.RunStep is null && TxnKind.IsReadOnly(request);
         if (isRead)
         {
             if (!TxnKind.IsSerializable(request))
@@ -140,7 +143,7 @@ internal sealed class KeyValueService(
 
     public async ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         CompactionResponse response = await proposer.ProposeAsync<CompactionResponse>(new InternalRaftRequest { Compaction = request }, context);
         if (request.Physical)
@@ -192,9 +195,13 @@ internal sealed class KeyValueService(
     {
         long start = Stopwatch.GetTimestamp();
         reads.RequireServing(context);
-        if (!request.Serializable)
+        if (request.Serializable)
         {
-            learnerGuard.RequireVoter();
+            await reads.WaitForStateAsync(context);
+        }
+        else
+        {
+            await learnerGuard.RequireVoterAsync(context);
             await reads.WaitAsync(context);
         }
 

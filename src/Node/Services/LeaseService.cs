@@ -22,6 +22,7 @@ internal sealed class LeaseService(
     RenewalRouter renewals,
     LeaderRetries retries,
     ReadIndexCoordinator reads,
+    StateBarrier barrier,
     ResponseHeaders headers,
     LeaderCalls leaderCalls,
     LearnerGuard learnerGuard,
@@ -40,7 +41,7 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireUserAsync(context);
         LeaseGrantRequest grantRequest = request;
         while (grantRequest.ID == 0)
@@ -64,7 +65,7 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeaseRevokeResponse> RevokeAsync(LeaseRevokeRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireUserAsync(context);
         LeaseRevokeResponse response = await proposer.ProposeAsync<LeaseRevokeResponse>(
             new InternalRaftRequest { LeaseRevoke = request }, context, isPriority: true);
@@ -74,7 +75,8 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        bool hadCaughtUp = barrier.HasCaughtUp;
+        await learnerGuard.RequireVoterAsync(context);
         if (authorizer.IsOn)
         {
             await authorizer.RequireAsync(context, (stateMachine, request.ID), static (lease, _, identity) => lease.stateMachine.CheckLeasePermissions(lease.ID, identity));
@@ -84,6 +86,13 @@ internal sealed class LeaseService(
         {
             // The lease would expire in the cluster that this one copies.
             throw new EtcdException(refusal);
+        }
+
+        if (!hadCaughtUp)
+        {
+            // The leader does not check the caller.
+            await barrier.CatchUpAsync(context);
+            return await KeepAliveAsync(request, context);
         }
 
         // Set the header before the renewal, so that its revision is not later than the state in which the lease is renewed.
@@ -106,8 +115,16 @@ internal sealed class LeaseService(
 
     public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        bool hadCaughtUp = barrier.HasCaughtUp;
+        await learnerGuard.RequireVoterAsync(context);
         await authorizer.RequireUserAsync(context);
+        if (!hadCaughtUp)
+        {
+            // The leader does not check the caller.
+            await barrier.CatchUpAsync(context);
+            return await TimeToLiveAsync(request, context);
+        }
+
         LeaseTimeToLiveResponse response = await RunOnLeaderAsync(
             () => LookupAsync(request, context.Cancellation),
             () => InTurnAsync(
@@ -217,7 +234,7 @@ internal sealed class LeaseService(
 
     private async ValueTask PrepareListAsync(CallContext context, LeaseQuery query = default)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await reads.WaitAsync(context);
         if (authorizer.IsOn)
         {

@@ -18,6 +18,7 @@ internal sealed class MaintenanceService(
     StateReader reader,
     Proposer proposer,
     ReadIndexCoordinator reads,
+    KeyReadBarrier barrier,
     ResponseHeaders headers,
     ConsensusState state,
     CompactionWorker compaction,
@@ -34,7 +35,7 @@ internal sealed class MaintenanceService(
     /// <summary>Every user may read the status, because clients take the supported features from it.</summary>
     public async ValueTask<StatusResponse> StatusAsync(StatusRequest request, CallContext context)
     {
-        await authorizer.RequireUserAsync(context);
+        await authorizer.RequireLocalUserAsync(context);
         var response = new StatusResponse
         {
             Header = headers.At(stateMachine.Kv.CurrentRevision),
@@ -65,7 +66,7 @@ internal sealed class MaintenanceService(
 
     public async ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         if (request.Action == AlarmRequest.Types.AlarmAction.Get)
         {
             await authorizer.RequireUserAsync(context);
@@ -83,7 +84,7 @@ internal sealed class MaintenanceService(
     /// <summary>Deletes all compacted values and deletions from the disk. Reads and writes continue meanwhile.</summary>
     public async ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await authorizer.RequireRootAsync(context);
         long bytesBefore = size.Bytes;
         await compaction.PurgeAsync(context.Cancellation);
@@ -107,7 +108,7 @@ internal sealed class MaintenanceService(
 
     public async ValueTask<HashKVResponse> HashKvAsync(HashKVRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await authorizer.RequireRootAsync(context);
         if (request.Revision == 0)
         {
@@ -123,7 +124,7 @@ internal sealed class MaintenanceService(
 
     public async ValueTask<MoveLeaderResponse> MoveLeaderAsync(MoveLeaderRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await authorizer.RequireRootAsync(context);
         await transfer.MoveAsync(request.TargetID, context.IsFromPage, context.Cancellation);
         return new MoveLeaderResponse();
@@ -131,7 +132,7 @@ internal sealed class MaintenanceService(
 
     public async ValueTask<DowngradeResponse> DowngradeAsync(DowngradeRequest request, CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireProposerAsync(context);
         await authorizer.RequireRootAsync(context);
         return await downgrade.ExecuteAsync(request, context);
     }
@@ -139,6 +140,7 @@ internal sealed class MaintenanceService(
     /// <summary>Streams the state that this member has applied. Works without a leader, when a backup may be needed most, and on a learner.</summary>
     public async IAsyncEnumerable<SnapshotResponse> SnapshotAsync(SnapshotRequest request, CallContext context)
     {
+        await barrier.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         await foreach (SnapshotResponse response in backup.ReadAsync(context.Cancellation))
         {

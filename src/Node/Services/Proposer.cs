@@ -22,6 +22,7 @@ internal sealed class Proposer(
     DriverInbox inbox,
     ApplyLoop applyLoop,
     ConsensusState state,
+    StateBarrier barrier,
     Authorizer authorizer,
     AuthStore auth,
     StandbyGuard standby,
@@ -57,10 +58,18 @@ internal sealed class Proposer(
             context.CheckNote();
         }
 
-        return authorizer.IsOn && request.Authenticate is null
-            ? ProposeAsUserAsync<TResponse>(request, context, isPriority)
-            : ProposeOnceAsync<TResponse>(request, context, isPriority);
+        if (IsUncheckedWhenApplied(request))
+        {
+            return ProposeAfterFirstRoundAsync<TResponse>(request, context, isPriority);
+        }
+
+        return ProposeAsCallerAsync<TResponse>(request, context, isPriority);
     }
+
+    /// <summary>Proposes what this member announces about itself. It has no caller, so it does not wait for the cluster's state.</summary>
+    /// <exception cref="EtcdException">As <see cref="ProposeAsync"/>.</exception>
+    public async ValueTask AnnounceAsync(InternalRaftRequest request, CallContext context) =>
+        await ProposeOnceAsync<EmptyResponse>(request, context, isPriority: false);
 
     /// <summary>Proposes the new password of a user who has proved the current one at this auth revision. A later revision rejects it.</summary>
     /// <exception cref="EtcdException">As <see cref="ProposeAsync"/>.</exception>
@@ -83,6 +92,26 @@ internal sealed class Proposer(
     /// <exception cref="EtcdException">As <see cref="ProposeAsync"/>, or this member is not the leader.</exception>
     public ValueTask<TResponse> ProposeAsLeaderAsync<TResponse>(InternalRaftRequest request, CancellationToken cancellation, bool isPriority = false)
         where TResponse : class, IMessage => ProposeAsRootAsync<TResponse>(request, isForLeaderOnly: true, isPriority, cancellation);
+
+    /// <summary>Whether only the proposing member checks the caller. The state machine must keep applying these as earlier releases do.</summary>
+    private static bool IsUncheckedWhenApplied(InternalRaftRequest request) =>
+        request is { Alarm: not null } or { Compaction: not null } or { FolderLimit: not null } or { DowngradeInfoSet: not null };
+
+    /// <summary>Checks the caller even if this member has caught up, because that may have happened since the service's check.</summary>
+    private async ValueTask<TResponse> ProposeAfterFirstRoundAsync<TResponse>(InternalRaftRequest request, CallContext context, bool isPriority)
+        where TResponse : class, IMessage
+    {
+        RequireReady(context, isPriority);
+        await barrier.CatchUpToWriteAsync(context);
+        bool onlyLists = request.Alarm is { Action: AlarmRequest.Types.AlarmAction.Get };
+        await (onlyLists ? authorizer.RequireUserAsync(context) : authorizer.RequireRootAsync(context));
+        return await ProposeAsCallerAsync<TResponse>(request, context, isPriority);
+    }
+
+    private ValueTask<TResponse> ProposeAsCallerAsync<TResponse>(InternalRaftRequest request, CallContext context, bool isPriority)
+        where TResponse : class, IMessage => authorizer.IsOn && request.Authenticate is null
+            ? ProposeAsUserAsync<TResponse>(request, context, isPriority)
+            : ProposeOnceAsync<TResponse>(request, context, isPriority);
 
     private ValueTask<TResponse> ProposeAsRootAsync<TResponse>(InternalRaftRequest request, bool isForLeaderOnly, bool isPriority, CancellationToken cancellation)
         where TResponse : class, IMessage

@@ -36,13 +36,10 @@ internal sealed class RunLog(
     public async ValueTask<RunList> ListAsync(CallContext context)
     {
         // Each open page asks with every change of the cluster.
-        if (!context.IsFromPage)
-        {
-            await reads.WaitAsync(context);
-        }
+        await (context.IsFromPage ? reads.WaitForStateAsync(context) : reads.WaitAsync(context));
 
         IReadOnlyList<RunRecord> runs = machine.Runs.All;
-        if (!authorizer.IsOn || runs.Count == 0)
+        if (!authorizer.IsOn || (runs.Count == 0 && context.IsFromPage))
         {
             return new RunList(authorizer.NameOf(context), memberId, runs);
         }

@@ -23,6 +23,14 @@ internal sealed class StandbyGuard
     /// <summary>Waits for the writes that the source has acknowledged. Null unless this node forwards writes to the source.</summary>
     public Func<CancellationToken, ValueTask>? SourceBarrier { get; }
 
+    /// <summary>
+    /// False until the first copy is complete, because the store would look empty and has no users. The phase alone does not tell:
+    /// a cluster can have keys before it begins to follow.
+    /// </summary>
+    public bool HasKeys => _source is null
+        || _machine.Follow.State is { Phase: not FollowTables.Types.Phase.Copying }
+        || _machine.Kv.CurrentRevision > 1;
+
     public static StandbyGuard WithoutSource(EtcdStateMachine machine) => new(machine, source: null, sourceBarrier: null);
 
     /// <summary>Refuses writes from now on, although the log may not have an entry about the source yet.</summary>
@@ -45,11 +53,9 @@ internal sealed class StandbyGuard
     /// <exception cref="EtcdException">The first copy is not complete, so the store would look empty.</exception>
     public void RequireKeys()
     {
-        if (_source is not null
-            && _machine.Follow.State is null or { Phase: FollowTables.Types.Phase.Copying }
-            && _machine.Kv.CurrentRevision <= 1)
+        if (!HasKeys)
         {
-            throw new EtcdException(EtcdErrors.StillCopying(_source));
+            throw new EtcdException(EtcdErrors.StillCopying(_source!));
         }
     }
 }

@@ -44,6 +44,12 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
 
     /// <summary>The client URL at which the member was asked; empty for a directory or a backup.</summary>
     public string Address { get; init; } = "";
+
+    /// <summary>
+    /// Whether nothing shows that the member has ever had its cluster's state: it has no keys, and has not announced its client URLs.
+    /// Its cluster may well have keys, so no plan starts a cluster from it.
+    /// </summary>
+    public bool IsBlank => Kind != CopyKind.Backup && Summary.KeyCount == 0 && State.RecordedOwn is not { ClientUrls.Count: > 0 };
 }
 
 /// <summary>The copies that one source can reach: a running member with its backups, or the files of a machine.</summary>

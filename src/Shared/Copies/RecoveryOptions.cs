@@ -157,7 +157,7 @@ internal sealed class RecoveryOptions
         // Without --join, the others dial a member's recorded URLs, and only a quorum can change these. Another URL in its flag
         // may be a move, an alias or an outdated flag. Only the operator knows which.
         int unmoved = voters.Count(place => place.Copy!.State is not { HasNewPeerUrls: true, Joins: not true });
-        return new RecoveryOption(_kept, Remedy.Resume, [step]) { IfMoved = Quorum > 1 && unmoved < Quorum ? Force() : null };
+        return new RecoveryOption(_kept, Remedy.Resume, [step]) { IfMoved = Quorum > 1 && unmoved < Quorum && !_kept.IsBlank ? Force() : null };
     }
 
     private RecoveryOption Force()

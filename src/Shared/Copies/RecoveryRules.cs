@@ -21,11 +21,20 @@ public static class RecoveryRules
             Faults = [.. facts.Faults.Where(fault => !IsRefuted(fault, facts.Copies))],
         };
         CopyChoice comparison = CopyRules.Choose(facts.Copies);
-        DataCopy newest = FindLed(comparison.Newest, facts) ?? comparison.Newest;
-        IEnumerable<DataCopy> rivals = comparison.Rivals
-            .Where(rival => comparison.Branches.Contains(rival) || !IsOnlyBehind(rival, newest))
-            .Select(rival => FindLed(rival, facts) ?? rival);
-        RecoveryOption[] options = [.. rivals.Prepend(newest).Distinct().Select(kept => new RecoveryOptions(facts, kept).Make())];
+        RecoveryOption[] options = ListOptions(comparison, facts);
+        if (options.Any(option => option is { Remedy: Remedy.Force, Kept.IsBlank: true }))
+        {
+            // The blank copies stay in the facts, so that the steps set them aside.
+            DataCopy[] withState = [.. facts.Copies.Where(copy => !copy.IsBlank)];
+            if (withState.Length == 0)
+            {
+                return new RecoveryPlan(PlanKind.FindOut, facts, comparison, []) { IfUnusable = facts.Faults };
+            }
+
+            comparison = CopyRules.Choose(withState);
+            options = ListOptions(comparison, facts);
+        }
+
         var plan = new RecoveryPlan(options.Length == 1 ? PlanKind.Step : PlanKind.Choice, facts, comparison, options);
 
         // A member that runs beside a leader would raise the alarm if it had another history. One that waits would not.
@@ -114,6 +123,15 @@ public static class RecoveryRules
         && !HasLeft(copy, kept)
         && CopyRules.Choose([kept, copy]).Outcome != CopyOutcome.Branched;
 
+    private static RecoveryOption[] ListOptions(CopyChoice comparison, RecoveryFacts facts)
+    {
+        DataCopy newest = FindLed(comparison.Newest, facts) ?? comparison.Newest;
+        IEnumerable<DataCopy> rivals = comparison.Rivals
+            .Where(rival => comparison.Branches.Contains(rival) || !IsOnlyBehind(rival, newest))
+            .Select(rival => FindLed(rival, facts) ?? rival);
+        return [.. rivals.Prepend(newest).Distinct().Select(kept => new RecoveryOptions(facts, kept).Make())];
+    }
+
     /// <summary>The steps may restart the kept member, and no leader would send it the lost entries again. An election needs disks too.</summary>
     private static bool NeedsDiskOf(RecoveryOption option, DataCopy copy) => option.Steps is [{ Kind: StepKind.Connect }]
         || (ReferenceEquals(option.Kept, copy) && (copy.State.LeaderId == 0 || option.Remedy == Remedy.Force));
@@ -163,6 +181,6 @@ public static class RecoveryRules
         // Entries after the applied ones may be acknowledged writes, and the comparison has chosen the copy for these.
         return copy.Summary.LastIndex > copy.AppliedIndex
             ? null
-            : facts.Copies.FirstOrDefault(other => IsLed(other, facts) && CopyRules.Contains(other, copy));
+            : facts.Copies.FirstOrDefault(other => !other.IsBlank && IsLed(other, facts) && CopyRules.Contains(other, copy));
     }
 }

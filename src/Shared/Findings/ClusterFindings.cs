@@ -10,9 +10,10 @@ public static class ClusterFindings
     /// <param name="own">Findings that only the serving node can make; null for none.</param>
     public static IReadOnlyList<Finding> Of(ClusterView view, IFindingSource? own = null)
     {
+        // A member that was added lists no members until it hears from a leader.
         if (view.Members.Count == 0)
         {
-            return [];
+            return [.. own?.FindProblems().Where(finding => finding.Code == FindingCodes.MemberWithoutState) ?? []];
         }
 
         Finding[] findings =
@@ -33,10 +34,10 @@ public static class ClusterFindings
             .. SecretRotation.FindingsOf(view),
         ];
         IEnumerable<Finding> all = own is null ? findings : findings.Select(own.Explain).Concat(own.FindProblems());
-        string ownName = view.FindServing()?.NameOrId() ?? "";
+        string? ownName = view.FindServing()?.NameOrId();
         return
         [
-            .. all.Select(finding => finding.Code.Scope == FindingScope.ThisMember ? finding with { Subject = ownName } : finding)
+            .. all.Select(finding => finding.Code.Scope == FindingScope.ThisMember ? finding with { Subject = ownName ?? finding.Subject } : finding)
                 .DistinctBy(finding => (finding.Key, finding.Title))
                 .OrderByDescending(finding => finding.Level),
         ];

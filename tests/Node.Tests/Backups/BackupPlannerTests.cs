@@ -23,6 +23,20 @@ public sealed class BackupPlannerTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
+    public void A_backup_is_not_overdue_for_the_time_in_which_there_was_nothing_to_save()
+    {
+        BackupPlanner planner = Plan("6h");
+        _time.Advance(5 * Hour);
+        Assert.Single(planner.FindOverdue(hasLeader: true));
+
+        planner.RestartGrace();
+        _time.Advance(Hour);
+        Assert.Empty(planner.FindOverdue(hasLeader: true));
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Single(planner.FindOverdue(hasLeader: true));
+    }
+
+    [Fact]
     public void A_backup_from_the_future_is_a_finding_until_it_is_deleted_and_delays_nothing()
     {
         string future = Store(Year);

@@ -36,6 +36,7 @@ public sealed class StandbyGuardTests
     {
         await using AuthNode node = await AuthNode.StartAsync(_follow, $"--follow-forward-writes={forwardsWrites}");
         node.Get<AnnouncementWait>().MarkAnnounced();
+        await BeginFollowingAsync(node, evidence: "");
         KeyReadBarrier reads = node.Get<KeyReadBarrier>();
 
         EtcdError?[] errors = await Task.WhenAll(
@@ -52,15 +53,32 @@ public sealed class StandbyGuardTests
     public async Task It_forwards_no_write_to_a_source_with_another_history(string evidence, bool isRefused)
     {
         await using AuthNode node = await AuthNode.StartAsync(_follow, "--follow-forward-writes");
-        var tables = new FollowTables { Phase = FollowTables.Types.Phase.Following, OtherHistory = evidence };
-        var change = new InternalRaftRequest { Follow = new FollowRequest { Phase = new PhaseChange { New = tables } } };
-        await node.Get<Proposer>().ProposeAsNodeAsync<FollowResponse>(change, CancellationToken.None);
+        await BeginFollowingAsync(node, evidence);
 
         // A write that is forwarded fails too, because nothing listens at the source's address.
         EtcdError? error = await node.PutAsync("k", CallContext.None);
 
         Assert.NotNull(error);
         Assert.Equal(isRefused, error.Message.Contains("has a different history", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_cluster_that_had_keys_before_it_got_the_flag_keeps_its_reads_and_backups()
+    {
+        AuthNode first = await AuthNode.StartAsync();
+        await first.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("k") }, CallContext.None);
+
+        await using AuthNode node = await first.RestartAsync(_follow);
+
+        Assert.Single((await node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("k"), Serializable = true }, CallContext.None)).Kvs);
+        Assert.NotEmpty(await node.Get<IMaintenanceService>().SnapshotAsync(new SnapshotRequest(), CallContext.None).ToListAsync());
+    }
+
+    private static async Task BeginFollowingAsync(AuthNode node, string evidence)
+    {
+        var tables = new FollowTables { Phase = FollowTables.Types.Phase.Following, OtherHistory = evidence };
+        var change = new InternalRaftRequest { Follow = new FollowRequest { Phase = new PhaseChange { New = tables } } };
+        await node.Get<Proposer>().ProposeAsNodeAsync<FollowResponse>(change, CancellationToken.None);
     }
 
     private static Task<RangeResponse> ReadAsync(AuthNode node) =>

@@ -10,7 +10,7 @@ namespace WebEtcd.Node.Tests.Security;
 /// <summary>Calls every RPC without a token, with an invalid one, as a user without roles and as root.</summary>
 public sealed class RpcMatrixTests
 {
-    private static readonly FileDescriptor[] Files =
+    internal static readonly FileDescriptor[] Files =
     [
         KvReflection.Descriptor, WatchReflection.Descriptor, LeaseReflection.Descriptor, ClusterReflection.Descriptor, MaintenanceReflection.Descriptor,
         AuthReflection.Descriptor, LockReflection.Descriptor, ElectionReflection.Descriptor,

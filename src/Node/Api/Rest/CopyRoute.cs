@@ -3,6 +3,7 @@ using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Damage;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Services;
 using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
@@ -13,7 +14,7 @@ namespace WebEtcd.Node.Api.Rest;
 /// How far this member's data and its backups have come. While authentication is on, the caller must be signed in, and only root may
 /// have the backups read.
 /// </summary>
-internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, ICallerService callers) : IRestRoutes
+internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, KeyReadBarrier barrier, ICallerService callers) : IRestRoutes
 {
     private const int MaxRevisions = 64;
 
@@ -39,16 +40,25 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, ICallerS
     private async Task HandleAsync(RestCall call)
     {
         bool wantsBackups = call.Query.GetFlag("backups");
-        bool isRefused = wantsBackups && callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context);
-        CopyListing listing = await copies.ListAsync(wantsBackups && !isRefused, ReadRevisions(call), call.Http.RequestAborted);
+        string? refusal = wantsBackups ? await FindRefusalOfBackupsAsync(call.Context) : null;
+        CopyListing listing = await copies.ListAsync(wantsBackups && refusal is null, ReadRevisions(call), call.Http.RequestAborted);
         if (wantsBackups)
         {
-            listing = isRefused
-                ? listing with { Problems = ["Only root may have the backups of the members read."] }
-                : await kept.AddToAsync(listing, call.Http.RequestAborted);
+            listing = refusal is null ? await kept.AddToAsync(listing, call.Http.RequestAborted) : listing with { Problems = [refusal] };
         }
 
         await JsonResponse.WriteAsync(call.Http, BodyOf(listing));
+    }
+
+    private async Task<string?> FindRefusalOfBackupsAsync(CallContext context)
+    {
+        if (!barrier.HasState)
+        {
+            return "A member that has never had the cluster's state reads no backups. To compare them, pass their location as --backup-dir.";
+        }
+
+        bool isRoot = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(context);
+        return isRoot ? null : "Only root may have the backups of the members read.";
     }
 
     private static long[] ReadRevisions(RestCall call)

@@ -2,12 +2,14 @@ using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>This member sends a test message. The caller chooses neither the address nor the text. It needs no quorum.</summary>
-internal sealed class NotifyTestRoute(ICallerService callers, TimeProvider time, FindingNotifier? notifier = null) : IRestRoutes
+internal sealed class NotifyTestRoute(KeyReadBarrier barrier, ICallerService callers, TimeProvider time, FindingNotifier? notifier = null)
+    : IRestRoutes
 {
     /// <summary>A chat that gets too many messages would refuse the real ones.</summary>
     private const int MinSecondsBetween = 5;
@@ -27,6 +29,7 @@ internal sealed class NotifyTestRoute(ICallerService callers, TimeProvider time,
 
     private async Task HandleAsync(RestCall call)
     {
+        await barrier.WaitForStateAsync(call.Context);
         if (callers.IsAuthenticationEnabled && !await callers.IsRootAsync(call.Context))
         {
             throw new ProblemException(403, "permission_denied", "Only root may send a test message.");

@@ -27,7 +27,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
 
     private static readonly TimeSpan MaxGrace = TimeSpan.FromHours(1);
 
-    private readonly DateTimeOffset _startedAt = time.GetUtcNow();
+    private volatile ClockReading _started = new(time.GetUtcNow(), time.GetTimestamp());
     private volatile ClockReading _planned = new(time.GetUtcNow(), time.GetTimestamp());
     private volatile BackupState _state = new(address, areEncrypted, LastAt: null, LastBytes: 0, Problem: null, time.GetUtcNow());
     private volatile string[] _futureNames = [];
@@ -53,6 +53,9 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
 
     /// <summary>Remembers a saved backup, because some S3 keys can write files but not list them, and a script may move the file away.</summary>
     public void RecordBackup(DateTimeOffset takenAt) => _savedAt = takenAt;
+
+    /// <summary>Call it while there is nothing to back up yet. A backup that is due is then not overdue.</summary>
+    public void RestartGrace() => _started = new ClockReading(time.GetUtcNow(), time.GetTimestamp());
 
     /// <summary>Sets the time of the next backup.</summary>
     /// <param name="listed">The backups with this member's name, the newest first; null if the place cannot be listed.</param>
@@ -109,7 +112,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
         var grace = TimeSpan.FromTicks(Math.Clamp(schedule.Interval.Ticks, MinGrace.Ticks, MaxGrace.Ticks));
 
         // A member that was down gets the same time to catch up.
-        if (state.Problem is null && now - state.NextAt > grace && (now - _startedAt).Duration() > grace)
+        if (state.Problem is null && now - state.NextAt > grace && (now - _started.Wall).Duration() > grace)
         {
             yield return new Finding(
                 FindingLevel.Warning,

@@ -103,6 +103,13 @@ internal sealed partial class ContinuousBackup(
     /// <param name="isForced">Lists the place and saves the changes, whether that is due or not.</param>
     public async Task StepAsync(bool isForced, CancellationToken cancellation)
     {
+        if (!member.HasKeys)
+        {
+            // The chain begins after the first copy of a standby, and no change is unsaved before that.
+            _state = new ChainState(clock.NowMs);
+            return;
+        }
+
         if (!isForced && ChainRules.IsPausedByFailure(_state, Now))
         {
             return;

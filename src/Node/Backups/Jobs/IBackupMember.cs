@@ -19,6 +19,9 @@ internal interface IBackupMember
     /// <summary>Whether its disk holds it up, while other members may go on. Its leader and its changes may then be out of date.</summary>
     bool IsStalled => false;
 
+    /// <summary>False on a standby until its first copy has ended. A backup of it would be valid and empty.</summary>
+    bool HasKeys => true;
+
     ScratchFiles Scratch { get; }
 
     /// <summary>The record of the restore that has made this data directory; empty if there was none.</summary>

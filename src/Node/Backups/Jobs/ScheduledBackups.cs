@@ -76,6 +76,12 @@ internal sealed partial class ScheduledBackups(
             return MaxWait;
         }
 
+        if (!member.HasKeys)
+        {
+            planner.RestartGrace();
+            return MaxWait;
+        }
+
         if (planner.NeedsListing)
         {
             await PlanAsync(planner, hasAttempted: false, problem: null, cancellation);

@@ -130,7 +130,7 @@ internal sealed class CredentialService(
 
     private async ValueTask<(AuthState State, AuthIdentity Caller)> IdentifyAsync(CallContext context)
     {
-        learnerGuard.RequireVoter();
+        await learnerGuard.RequireVoterAsync(context);
         await reads.WaitAsync(context);
         AuthState state = auth.State;
         return (state, await authorizer.RequireUnlimitedAsync(context));

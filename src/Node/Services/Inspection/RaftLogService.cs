@@ -13,13 +13,21 @@ namespace WebEtcd.Node.Services.Inspection;
 /// decodes them.
 /// </summary>
 internal sealed class RaftLogService(
-    DriverInbox inbox, EntryStore log, ConsensusState state, NodeStorage storage, ResponseHeaders headers, Authorizer authorizer, MonotonicClock clock) : IRaftLogService
+    DriverInbox inbox,
+    EntryStore log,
+    ConsensusState state,
+    NodeStorage storage,
+    ResponseHeaders headers,
+    KeyReadBarrier barrier,
+    Authorizer authorizer,
+    MonotonicClock clock) : IRaftLogService
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
     public async ValueTask<RaftLogPage> ReadAsync(RaftLogQuery query, CallContext context)
     {
         ArgumentNullException.ThrowIfNull(query);
+        await barrier.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         ulong limit = (ulong)Math.Clamp(query.Limit, 1, RaftLogQuery.MaxLimit);
         (RaftLogMarks marks, IReadOnlyList<Entry> entries) = await ReadOnRaftThreadAsync(query.LastIndex, limit, context.Cancellation);

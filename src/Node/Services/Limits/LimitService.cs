@@ -13,11 +13,18 @@ namespace WebEtcd.Node.Services.Limits;
 
 /// <summary>Lists, sets and removes the limits of folders.</summary>
 internal sealed class LimitService(
-    FolderGuard guard, Proposer proposer, ReadIndexCoordinator reads, Authorizer authorizer, AuthStore auth, ClusterFeatures features)
-    : ILimitService
+    FolderGuard guard,
+    Proposer proposer,
+    ReadIndexCoordinator reads,
+    StateBarrier state,
+    StandbyGuard standby,
+    Authorizer authorizer,
+    AuthStore auth,
+    ClusterFeatures features) : ILimitService
 {
     public async ValueTask<IReadOnlyList<LimitStatus>> ListAsync(CallContext context)
     {
+        standby.RequireKeys();
         await reads.WaitAsync(context);
         return await authorizer.ReadAsync(
             context, this, static (_, state, caller) => state.CheckUser(caller), static (service, caller) => service.List(caller));
@@ -25,7 +32,7 @@ internal sealed class LimitService(
 
     public async ValueTask<LimitStatus> SetAsync(FolderLimit limit, CallContext context)
     {
-        await authorizer.RequireRootAsync(context);
+        await RequireRootAsync(context);
         var row = new LimitRow
         {
             Folder = FolderOf(limit.Folder),
@@ -48,11 +55,19 @@ internal sealed class LimitService(
     /// <summary>Needs no confirmation of the members: without a limit, all releases apply writes alike.</summary>
     public async ValueTask RemoveAsync(ReadOnlyMemory<byte> folder, CallContext context)
     {
-        await authorizer.RequireRootAsync(context);
+        await RequireRootAsync(context);
         var row = new LimitRow { Folder = FolderOf(folder) };
         await reads.WaitAsync(context);
         _ = Find(row.Folder) ?? throw new EtcdException(LimitErrors.NotFound);
         await proposer.ProposeAsync<EmptyResponse>(new InternalRaftRequest { FolderLimit = row }, context);
+    }
+
+    /// <summary>A standby has its own limits, but gets its users with the first copy.</summary>
+    private async ValueTask RequireRootAsync(CallContext context)
+    {
+        standby.RequireKeys();
+        await state.WaitToWriteAsync(context);
+        await authorizer.RequireRootAsync(context);
     }
 
     private static ByteString FolderOf(ReadOnlyMemory<byte> prefix) => ByteString.CopyFrom(KeyFolder.Of(prefix.Span));

@@ -34,6 +34,7 @@ internal sealed class BackupReadService(
 
     public async ValueTask<BackupList> ListAsync(CallContext context)
     {
+        await reads.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         if (_place is null)
         {
@@ -72,6 +73,7 @@ internal sealed class BackupReadService(
 
     public async ValueTask<BackupComparison> CompareUploadAsync(BackupQuery query, Stream upload, CallContext context)
     {
+        await reads.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         return await ReadAsync(query, context, () => CreateOpener(query, requiresEncryption: false).OpenAsync(upload, context.Cancellation));
     }

@@ -21,6 +21,7 @@ internal sealed class RequestTracer(
     TraceRecorder recorder,
     IPeerTransport peers,
     EtcdStateMachine machine,
+    KeyReadBarrier barrier,
     Authorizer authorizer,
     ResponseHeaders headers,
     TimeProvider time) : IRequestTracer
@@ -56,6 +57,7 @@ internal sealed class RequestTracer(
 
     private async IAsyncEnumerable<RequestTrace> TraceAsync(TracedRequest kind, IMessage request, CallContext context, Func<Task<bool>>? mayPut = null)
     {
+        await barrier.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         ulong id = (ulong)Random.Shared.NextInt64(1, long.MaxValue);
         var start = new TraceStart { PutBytes = request is PutRequest ? request.CalculateSize() : 0 };

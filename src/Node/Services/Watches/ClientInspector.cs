@@ -12,6 +12,7 @@ internal sealed partial class ClientInspector(
     WatchSessions sessions,
     WatcherFinder finder,
     ClientConnections connections,
+    KeyReadBarrier barrier,
     Authorizer authorizer,
     EtcdStateMachine stateMachine,
     ILogger<ClientInspector> logger) : IClientInspector
@@ -25,6 +26,7 @@ internal sealed partial class ClientInspector(
     public async ValueTask<WatchesPage> ListWatchesAsync(WatchesQuery query, CallContext context)
     {
         ArgumentNullException.ThrowIfNull(query);
+        await barrier.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         int limit = Math.Clamp(query.Limit, 1, WatchesQuery.MaxLimit);
         WatchStatistics statistics = stateMachine.Watches.Statistics();
@@ -68,6 +70,7 @@ internal sealed partial class ClientInspector(
     public async ValueTask<ConnectionsPage> ListConnectionsAsync(ConnectionsQuery query, CallContext context)
     {
         ArgumentNullException.ThrowIfNull(query);
+        await barrier.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         int limit = Math.Clamp(query.Limit, 1, ConnectionsQuery.MaxLimit);
         ILookup<string, WatchSession> sessionsByPeer = sessions.From(0).ToLookup(static session => session.Caller.Peer, StringComparer.Ordinal);
@@ -93,6 +96,7 @@ internal sealed partial class ClientInspector(
 
     public async ValueTask<bool> CancelWatchAsync(WatchPlace place, CallContext context)
     {
+        await barrier.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         if (sessions.Find(place.StreamId) is not { } session || !session.Cancel(place.WatchId, CancelReason))
         {

@@ -26,6 +26,10 @@ public static partial class FindingCodes
         HiddenBy = ["leader-commits-late"],
     };
 
+    public static FindingCode MemberWithoutState { get; } = new(
+        "member-without-state", FindingTopic.Members, FindingScope.ThisMember,
+        "The reporting member has never had the cluster's state, so it serves no keys.");
+
     public static FindingCode SnapshotsRepeat { get; } = new(
         "snapshots-repeat", FindingTopic.Members, FindingScope.Member,
         "The leader repeatedly sends snapshots to a member.");

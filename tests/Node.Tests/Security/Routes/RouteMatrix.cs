@@ -106,7 +106,7 @@ internal static class RouteMatrix
         .. Wrong("runs/{**other}", "runs/x/y/z", "GET", "POST", "DELETE"),
         .. Wrong("follow/{**other}", "follow/x", "GET", "POST"),
         .. Wrong("tokens/{id}", "tokens/x", "GET", "POST"),
-        new("DELETE tokens", User, "tokens", "bad_request") { Status = 400 },
+        new("DELETE tokens", User, "tokens", "bad_request") { Status = 400, ExplainsWrongPath = true },
     ];
 
     public static IReadOnlyList<HubRow> HubMethods { get; } =
@@ -119,5 +119,5 @@ internal static class RouteMatrix
     ];
 
     private static IEnumerable<RouteRow> Wrong(string pattern, string target, params string[] methods) =>
-        methods.Select(method => new RouteRow($"{method} {pattern}", User, target, NoSuchPath) { Status = 404 });
+        methods.Select(method => new RouteRow($"{method} {pattern}", User, target, NoSuchPath) { Status = 404, ExplainsWrongPath = true });
 }

@@ -31,6 +31,9 @@ internal sealed record RouteRow(string Route, Caller Need, string Target, string
     /// <summary>The status for the other users. It is 200 if the response only leaves something out, and 404 if it hides an item.</summary>
     public int Refusal { get; init; } = 403;
 
+    /// <summary>Whether the route only says that the path is wrong, and calls no service.</summary>
+    public bool ExplainsWrongPath { get; init; }
+
     public override string ToString() => $"{Route.Split(' ')[0]} {Target} {Body} ({Need})";
 }
 
