@@ -41,13 +41,13 @@ internal sealed class AuditTrail(
         }
         catch (Exception failure)
         {
-            Write(method, user, request, null, context, failure, leaseKeys);
+            Write(method, UserAfterCall(user, context), request, null, context, failure, leaseKeys);
             throw;
         }
 
         if (options.WithReads || HasChanged(response))
         {
-            Write(method, user, request, response, context, null, leaseKeys);
+            Write(method, UserAfterCall(user, context), request, response, context, null, leaseKeys);
         }
 
         return response;
@@ -55,7 +55,7 @@ internal sealed class AuditTrail(
 
     public ValueTask<TResponse> ReadAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, ValueTask<TResponse>> call)
         where TRequest : notnull =>
-        options.WithReads || authorizer.IsAuthenticationEnabled ? LogReadAsync(method, request, context, call) : call(request, context);
+        options.WithReads || authorizer.IsOn ? LogReadAsync(method, request, context, call) : call(request, context);
 
     public ValueTask<TResponse> ReadAsync<TResponse>(string method, CallContext context, Func<CallContext, ValueTask<TResponse>> call) =>
         ReadAsync(method, call, context, static (call, context) => call(context));
@@ -63,7 +63,7 @@ internal sealed class AuditTrail(
     /// <summary>Runs a read with a streamed response. The call is logged when the first part of the response arrives.</summary>
     public IAsyncEnumerable<TResponse> ReadStreamAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, IAsyncEnumerable<TResponse>> call)
         where TRequest : notnull =>
-        options.WithReads || authorizer.IsAuthenticationEnabled ? LogStreamAsync(method, request, context, call, isChange: false) : call(request, context);
+        options.WithReads || authorizer.IsOn ? LogStreamAsync(method, request, context, call, isChange: false) : call(request, context);
 
     /// <summary>Runs an administrative call with a streamed response. The call is logged when the response ends.</summary>
     public IAsyncEnumerable<TResponse> ChangeStreamAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, IAsyncEnumerable<TResponse>> call)
@@ -126,6 +126,9 @@ internal sealed class AuditTrail(
             throw;
         }
     }
+
+    /// <summary>A member that catches up during a call knows the caller only afterwards.</summary>
+    private string UserAfterCall(string before, CallContext context) => before.Length > 0 ? before : UserOf(context);
 
     private async ValueTask<TResponse> LogReadAsync<TRequest, TResponse>(string method, TRequest request, CallContext context, Func<TRequest, CallContext, ValueTask<TResponse>> call)
         where TRequest : notnull
@@ -193,7 +196,7 @@ internal sealed class AuditTrail(
             isLogged = true;
             if (isChange)
             {
-                Write(method, user, request, null, context, failure, 0);
+                Write(method, UserAfterCall(user, context), request, null, context, failure, 0);
             }
             else
             {

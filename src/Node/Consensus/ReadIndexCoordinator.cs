@@ -115,6 +115,20 @@ internal sealed class ReadIndexCoordinator(
             : new ValueTask(WaitWithTimeoutAsync(confirmed, Math.Min(timeoutMs, 3 * ElectionTimeoutMs), cancellation));
     }
 
+    /// <summary>Waits at most one election timeout, also without a leader. Returns whether this member has caught up.</summary>
+    public async ValueTask<bool> TryCatchUpAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await AskAsync().WaitAsync(TimeSpan.FromMilliseconds(ElectionTimeoutMs), clock.Time, cancellation);
+            return true;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Like <see cref="WaitAsync(CancellationToken)"/>, without a timeout.</summary>
     public Task AskAsync()
     {

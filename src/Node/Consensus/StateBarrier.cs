@@ -32,6 +32,25 @@ internal sealed class StateBarrier(ConsensusState state, ReadIndexCoordinator re
     /// <summary>Like <see cref="CatchUpAsync"/>, with the errors of a proposal.</summary>
     public ValueTask CatchUpToWriteAsync(CallContext context) => HasCaughtUp ? default : ConfirmToWriteAsync(context);
 
+    /// <summary>
+    /// Like <see cref="CatchUpAsync"/>, for a renewal. It waits for a leader, and then only one election timeout: the client must try
+    /// another member before its lease ends.
+    /// </summary>
+    /// <inheritdoc cref="WaitAsync"/>
+    public async ValueTask CatchUpSoonAsync(CallContext context)
+    {
+        state.RequireServing(context);
+        if ((context.AcceptsLocalState && reads.IsLeaderLost()) || !await state.Leader.WaitAsync(context.Cancellation))
+        {
+            throw new EtcdException(EtcdErrors.NoLeader);
+        }
+
+        if (!await reads.TryCatchUpAsync(context.Cancellation))
+        {
+            throw new EtcdException(EtcdErrors.Timeout);
+        }
+    }
+
     private async ValueTask ConfirmAsync(CallContext context)
     {
         state.RequireServing(context);

@@ -76,8 +76,8 @@ internal sealed class LeaseService(
     public async ValueTask<LeaseKeepAliveResponse> KeepAliveAsync(LeaseKeepAliveRequest request, CallContext context)
     {
         bool hadCaughtUp = barrier.HasCaughtUp;
-        await learnerGuard.RequireVoterAsync(context);
-        if (authorizer.IsOn)
+        learnerGuard.RequireVoter();
+        if (barrier.HasState && authorizer.IsOn)
         {
             await authorizer.RequireAsync(context, (stateMachine, request.ID), static (lease, _, identity) => lease.stateMachine.CheckLeasePermissions(lease.ID, identity));
         }
@@ -91,7 +91,7 @@ internal sealed class LeaseService(
         if (!hadCaughtUp)
         {
             // The leader does not check the caller.
-            await barrier.CatchUpAsync(context);
+            await barrier.CatchUpSoonAsync(context);
             return await KeepAliveAsync(request, context);
         }
 

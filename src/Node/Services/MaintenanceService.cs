@@ -18,7 +18,8 @@ internal sealed class MaintenanceService(
     StateReader reader,
     Proposer proposer,
     ReadIndexCoordinator reads,
-    KeyReadBarrier barrier,
+    KeyReadBarrier keys,
+    StateBarrier barrier,
     ResponseHeaders headers,
     ConsensusState state,
     CompactionWorker compaction,
@@ -126,6 +127,13 @@ internal sealed class MaintenanceService(
     {
         await learnerGuard.RequireVoterAsync(context);
         await authorizer.RequireRootAsync(context);
+        if (context.IsFromPage)
+        {
+            // A follower forwards the transfer of a page, and the leader does not check the caller.
+            await barrier.CatchUpAsync(context);
+            await authorizer.RequireRootAsync(context);
+        }
+
         await transfer.MoveAsync(request.TargetID, context.IsFromPage, context.Cancellation);
         return new MoveLeaderResponse();
     }
@@ -140,7 +148,7 @@ internal sealed class MaintenanceService(
     /// <summary>Streams the state that this member has applied. Works without a leader, when a backup may be needed most, and on a learner.</summary>
     public async IAsyncEnumerable<SnapshotResponse> SnapshotAsync(SnapshotRequest request, CallContext context)
     {
-        await barrier.WaitForStateAsync(context);
+        await keys.WaitForStateAsync(context);
         await authorizer.RequireRootAsync(context);
         await foreach (SnapshotResponse response in backup.ReadAsync(context.Cancellation))
         {

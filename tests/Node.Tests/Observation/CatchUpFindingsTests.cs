@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using WebEtcd.Node.Observation;
+using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Http2;
 using WebEtcd.Node.Tests.Security.EmptyNodes;

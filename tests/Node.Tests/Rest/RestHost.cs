@@ -24,7 +24,7 @@ internal static class RestHost
         typeof(IAuthService), typeof(IAccessService), typeof(ICallerService), typeof(Authorizer), typeof(ICredentialService),
         typeof(IClusterService), typeof(IMaintenanceService), typeof(INodeHealth), typeof(IKeyBrowserService), typeof(IChangeLogService),
         typeof(IBackupReadService), typeof(IRunLog), typeof(ILimitService), typeof(IBusiestService), typeof(IClientInspector),
-        typeof(ClientConnections), typeof(ClientMemory), typeof(MemoryBudget), typeof(TimeProvider),
+        typeof(ClientConnections), typeof(ClientMemory), typeof(MemoryBudget), typeof(TimeProvider), typeof(KeyReadBarrier),
     ];
 
     /// <summary>The routes call the services of a member.</summary>

@@ -5,6 +5,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.Testing;
+using WebEtcd.Testing.Network;
 
 namespace WebEtcd.SystemTests.Joining;
 
@@ -18,6 +19,7 @@ public sealed class EmptyMemberTests : ClusterTest
     private const string TimedOut = "request timed out|context deadline exceeded";
     private const string NoLogin = "user name is empty";
     private const string NoSpace = """{"action":"ACTIVATE","alarm":"NOSPACE","memberID":"1"}""";
+    private const string Limit = """{"maxBytes":"1GiB"}""";
     private const string LocalRead = """{"key":"aw==","serializable":true}""";
 
     private static readonly ClusterOptions Options = new()
@@ -77,14 +79,15 @@ public sealed class EmptyMemberTests : ClusterTest
     }
 
     [Fact]
-    public async Task An_empty_second_voter_names_its_peer_URL_and_the_plan_is_to_repair_the_network()
+    public async Task An_empty_second_voter_names_its_peer_URL_and_only_the_first_can_be_forced()
     {
         ServerCluster cluster = await StartAsync(Options with { Size = 1 });
         ClusterMember first = cluster.Members[0];
         await PutAsync(first);
         ClusterMember added = cluster.AddPlace("n2");
         await MustAsync(first, "cluster/member/add", $$"""{"peerURLs":["{{added.AdvertisedPeerUrl}}"]}""");
-        cluster.Network!.CutOneWay(first.Name, added.Name);
+        string advertisedPort = added.ListenPeerUrl;
+        added.ListenPeerUrl = $"http://127.0.0.1:{LoopbackPorts.Free()}";
 
         cluster.LaunchAdded(added);
 
@@ -92,9 +95,10 @@ public sealed class EmptyMemberTests : ClusterTest
         string alone = await DoctorAsync($"--endpoints={added.Ports.ClientUrl}");
         Assert.Contains($"must be able to reach {added.AdvertisedPeerUrl}", alone, StringComparison.Ordinal);
         Assert.DoesNotContain("--force-new-cluster", alone, StringComparison.Ordinal);
-        Assert.Contains("repair the network", await DoctorAsync($"--endpoints={cluster.Endpoints}"), StringComparison.Ordinal);
-        cluster.Network.Heal();
-        await added.WaitHealthyAsync();
+        Assert.Matches($"(?s)Set the data of n2 aside.*Start {first.Name} once", await DoctorAsync($"--endpoints={cluster.Endpoints}"));
+        await added.TerminateAsync();
+        added.ListenPeerUrl = advertisedPort;
+        await cluster.RestartAsync(added);
         await ExpectServedAsync(added);
     }
 
@@ -124,6 +128,10 @@ public sealed class EmptyMemberTests : ClusterTest
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember old = cluster.Members.First(member => member != leader);
         await MustAsync(old, "lease/grant", """{"ID":"7","TTL":"1000"}""");
+
+        // The first limit of a cluster needs an answer from every member, which the isolated one could not get.
+        await Eventually.TrueAsync("a limit", async () =>
+            (await SendAsync(old, HttpMethod.Put, "/api/v1/limits/other/", Limit)).Contains("\"usage\"", StringComparison.Ordinal));
         await PutAsync(old);
         await old.TerminateAsync();
         await EnableAuthenticationAsync(leader);
@@ -138,15 +146,13 @@ public sealed class EmptyMemberTests : ClusterTest
             CallAsync(old, "cluster/member/update", $$"""{"ID":"{{old.Id}}","peerURLs":["{{old.AdvertisedPeerUrl}}"]}"""),
             CallAsync(old, "lease/keepalive", """{"ID":"7"}"""),
             CallAsync(old, "lease/timetolive", """{"ID":"7","keys":true}"""),
-            SendAsync(old, HttpMethod.Put, "/api/v1/limits/team/", """{"maxBytes":"1GiB"}"""),
+            SendAsync(old, HttpMethod.Put, "/api/v1/limits/team/", Limit),
         ];
 
-        // A refusal that needs no quorum does not wait.
+        // The first refusal stands after one election timeout, so the other calls have arrived by then.
         Assert.Contains("member not found", await CallAsync(old, "cluster/member/remove", """{"ID":"7"}"""), StringComparison.Ordinal);
-        await ExpectServedAsync(old);
-        Assert.DoesNotContain(calls, call => call.IsCompleted);
         cluster.Network.Heal();
-        Assert.All(await Task.WhenAll(calls), answer => Assert.Matches($"{NoLogin}|\"status\":401|{TimedOut}", answer));
+        Assert.All(await Task.WhenAll(calls), answer => Assert.Matches($"{NoLogin}|\"status\":401|{TimedOut}|no leader", answer));
     }
 
     [Fact]

@@ -24,6 +24,11 @@ internal static class HealthBinding
         // A learner refuses these calls as etcd does, so that load balancers send no clients to it.
         HealthCheckResponse HealthOf(string service)
         {
+            if (learnerGuard is { IsLearner: true })
+            {
+                throw new EtcdException(EtcdErrors.NotSupportedForLearner);
+            }
+
             learnerGuard?.RequireVoter();
             return new HealthCheckResponse { Status = service.Length == 0 ? ServingStatus.Serving : ServingStatus.ServiceUnknown };
         }

@@ -54,7 +54,8 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, KeyReadB
     {
         if (!barrier.HasState)
         {
-            return "A member that has never had the cluster's state reads no backups. To compare them, pass their location as --backup-dir.";
+            return "A member reads no backups before it has the cluster's state, or while it is still copying a source. "
+                + "To compare them, pass their location as --backup-dir.";
         }
 
         bool isRoot = !callers.IsAuthenticationEnabled || await callers.IsRootAsync(context);

@@ -19,7 +19,6 @@ internal sealed class WatcherFinder(
     IPeerTransport peers,
     EtcdStateMachine stateMachine,
     KeyReadBarrier reads,
-    KeyReadBarrier barrier,
     Authorizer authorizer,
     NodeIdentity identity,
     TimeProvider time,
@@ -103,7 +102,7 @@ internal sealed class WatcherFinder(
 
     private async Task<KeyWatchersReport> ReadAsync(KeyWatchersQuery query, CallContext context)
     {
-        await barrier.WaitForStateAsync(context);
+        await reads.WaitForStateAsync(context);
         bool isRoot = await authorizer.ReadAsync(
             context, query, CheckRights, (_, caller) => stateMachine.Auth.State.CheckRoot(caller) is null);
         await ReachAsync(query.Revision, context);

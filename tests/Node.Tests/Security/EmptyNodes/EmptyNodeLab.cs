@@ -33,6 +33,8 @@ internal sealed class EmptyNodeLab : IAsyncDisposable
 
     public string Backups => Path.Combine(_folder.FullName, "backups");
 
+    public string AuditFile => Path.Combine(_folder.FullName, "audit.log");
+
     private string Founders => string.Join(',', _peerPorts.Select((port, index) => $"n{index}={UrlOf(port)}"));
 
     public static string UrlOf(int port) => $"http://127.0.0.1:{port}";
@@ -72,6 +74,13 @@ internal sealed class EmptyNodeLab : IAsyncDisposable
 
     /// <summary>Opens the peer ports of the members, and lets the first copy of the standby go on.</summary>
     public void Release() => _released.TrySetResult();
+
+    /// <summary>Whether a line of <see cref="AuditFile"/> has both texts.</summary>
+    public bool HasAudited(string method, string text)
+    {
+        using StreamReader file = new(new FileStream(AuditFile, FileMode.OpenOrCreate, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+        return file.ReadToEnd().Split('\n').Any(line => line.Contains($"\"{method}\"", StringComparison.Ordinal) && line.Contains(text, StringComparison.Ordinal));
+    }
 
     /// <summary>Describes all that a call can change in the cluster.</summary>
     public async Task<string> DescribeSourceAsync()

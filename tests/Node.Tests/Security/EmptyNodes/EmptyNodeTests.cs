@@ -46,7 +46,7 @@ public sealed partial class EmptyNodeTests
     public async Task Calls_that_wait_are_checked_against_the_state_that_arrives()
     {
         await using EmptyNodeLab lab = await EmptyNodeLab.StartAsync();
-        ListeningNode node = await lab.StartAsync(EmptyKind.Founder, "--election-timeout=30000");
+        ListeningNode node = await lab.StartAsync(EmptyKind.Founder, "--election-timeout=30000", $"--audit-log={lab.AuditFile}");
         string before = await lab.DescribeSourceAsync();
         using NodeCalls client = new(node);
         NodeCall[] calls =
@@ -57,6 +57,7 @@ public sealed partial class EmptyNodeTests
         Task<string>[] answers = [.. calls.Select(AnswerOfAsync)];
         var local = new RangeRequest { Key = AuthNode.Bytes(SampleRequests.Key), Serializable = true };
         Task<RangeResponse> byRoot = node.Get<IKeyValueService>().RangeAsync(local, lab.Root).AsTask();
+        Task<PutResponse> refused = node.Get<IKeyValueService>().PutAsync(new PutRequest { Key = local.Key, Lease = 404 }, lab.Root).AsTask();
 
         // The member repeats its request for the leader's index twice a second. Meanwhile the calls arrive.
         long repeated = node.Get<NodeRuntime>().Consensus.Reads.Repeated;
@@ -72,6 +73,8 @@ public sealed partial class EmptyNodeTests
         ];
         Assert.True(wrong is [], string.Join('\n', wrong));
         Assert.Equal(EmptyNodeLab.Secret, Assert.Single((await byRoot.Soon()).Kvs).Value.ToStringUtf8());
+        Assert.Equal(EtcdErrors.LeaseNotFound, (await Assert.ThrowsAsync<EtcdException>(() => refused)).Error);
+        await Patience.UntilAsync(() => lab.HasAudited("Put", "\"user\":\"root\"") && lab.HasAudited("Range", "user name is empty"));
         Assert.Equal(before, await lab.DescribeSourceAsync());
     }
 

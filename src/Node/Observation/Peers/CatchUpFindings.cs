@@ -1,5 +1,4 @@
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
@@ -7,7 +6,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 
-namespace WebEtcd.Node.Observation;
+namespace WebEtcd.Node.Observation.Peers;
 
 /// <summary>Reports that this member does not have the cluster's state. It is only advice while that is a normal part of a first start.</summary>
 internal sealed class CatchUpFindings(
@@ -36,7 +35,7 @@ internal sealed class CatchUpFindings(
             FindingCodes.MemberWithoutState,
             $"{options.Name} has not caught up yet",
             $"{options.Name} has never had the cluster's state, so it serves no keys and no backups. "
-                + (hasLeader ? "It is receiving the state from the leader." : "No leader has contacted it."),
+                + (hasLeader ? "It is receiving the state from the leader." : "It does not hear from a leader."),
             (hasLeader ? "Wait until the transfer ends." : "Check that enough of the other members are running.")
                 + $" The other members must be able to reach {urls}.")
         {
