@@ -12,6 +12,12 @@ internal interface IPeerHandler
     /// <summary>This member's own data directory.</summary>
     DirectoryClaim Directory { get; }
 
+    /// <summary>This member's peer URLs by its own data. Null if it has no record yet; its hellos then name the advertised URLs.</summary>
+    UrlClaim? OwnUrls { get; }
+
+    /// <summary>The last entry that this member has applied. A peer's <see cref="UrlClaim"/> counts only beyond it.</summary>
+    ulong AppliedIndex { get; }
+
     /// <summary>The arguments of the restore that has made the member's data directory; empty if none has. Only for messages.</summary>
     string Restore => "";
 

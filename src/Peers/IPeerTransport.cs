@@ -11,8 +11,8 @@ internal interface IPeerTransport : IAsyncDisposable
     void Start();
 
     /// <summary>
-    /// Sets the list of members, voters and learners, and starts, stops or redials links accordingly. Cheap if nothing has changed. If this member is in the
-    /// list, its URLs are sent with each connection, for members that do not have them yet.
+    /// Sets the list of members, voters and learners, and starts, stops or redials links accordingly. Cheap if nothing has changed.
+    /// All connections to a URL that a member no longer has are closed.
     /// </summary>
     void SetPeers(IReadOnlyList<PeerAddress> peers);
 

@@ -11,6 +11,10 @@ namespace WebEtcd.Peers;
 /// <param name="answerJoin">Null for a process without --join.</param>
 internal sealed class NonMemberHandler(Func<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>>? answerJoin) : IPeerHandler
 {
+    public UrlClaim? OwnUrls => null;
+
+    public ulong AppliedIndex => 0;
+
     private const int SoughtBytes = 2 * sizeof(ulong);
 
     public DirectoryClaim Directory => default;

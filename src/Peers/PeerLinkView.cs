@@ -39,7 +39,13 @@ internal sealed record PeerLinkView(
     /// <summary>Whether the peer is dialed by a host name, for which a cache can have an old address.</summary>
     public bool HasName { get; init; }
 
+    /// <summary>The URL of the connection for raft messages; null while disconnected.</summary>
+    public Uri? Url { get; init; }
+
     public InboundState Inbound { get; init; }
+
+    /// <summary>What the peer's open connection says about URLs.</summary>
+    public HelloUrls InboundUrls { get; init; } = HelloUrls.None;
 
     /// <summary>Null unless the peer is connected under a host name.</summary>
     public PeerLocation? Location { get; init; }

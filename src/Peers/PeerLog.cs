@@ -76,6 +76,9 @@ internal static partial class PeerLog
     [LoggerMessage(24, LogLevel.Debug, "cannot reach peer {Peer:x} at {Address} either: {Reason}")]
     public static partial void FallbackFailed(ILogger logger, ulong peer, IPAddress address, string reason);
 
+    [LoggerMessage(28, LogLevel.Debug, "cannot reach peer {Peer:x} at {Url} either, which its hello names: {Reason}")]
+    public static partial void ClaimFailed(ILogger logger, ulong peer, string url, string reason);
+
     [LoggerMessage(25, LogLevel.Warning, "the name {Host} still does not lead to peer {Peer:x} at {Address}; correct it, or a restart may disconnect them")]
     public static partial void NameStaysWrong(ILogger logger, string host, ulong peer, IPAddress? address);
 

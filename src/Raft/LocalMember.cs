@@ -103,6 +103,12 @@ internal sealed class LocalMember(RaftConfig config, MemberLog log, ElectionCloc
         Roster = roster;
         if (Leadership is not null && !roster.IsVoter(Id))
         {
+            if (roster.Voters.Length == 1)
+            {
+                // The last voter needs the commit index to win an election, and a full window holds back appends.
+                Leadership.SendHeartbeats();
+            }
+
             StepDown(RaftTraceReason.Removed);
         }
 

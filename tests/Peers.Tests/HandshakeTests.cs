@@ -34,6 +34,7 @@ public sealed class HandshakeTests
     {
         await using var a = new TestPeer(1, Quick);
         await using var b = new TestPeer(2, Quick);
+        b.Handler.OwnUrls = new UrlClaim([b.Url], Index: 0);
         b.Transport.SetPeers([a.Address, b.Address]);
 
         PeerAddress stranger = await a.Handler.Introduced.Reader.ReadAsync().AsTask().Soon();

@@ -18,6 +18,8 @@ internal sealed class PeerDirectory(IPeerTransport transport, MembershipStore me
     private readonly List<PeerAddress> _unlistedMembers = [];
     private readonly Dictionary<ulong, IReadOnlyList<Uri>> _newUrls = [];
 
+    public static Uri[] UrlsOf(MemberRecord member) => [.. member.PeerUrls.Select(url => new Uri(url, UriKind.Absolute))];
+
     /// <summary>Adds a member that is not in the membership, with its URLs. Raft thread only.</summary>
     public void Introduce(PeerAddress member)
     {
@@ -69,6 +71,5 @@ internal sealed class PeerDirectory(IPeerTransport transport, MembershipStore me
     private bool IsListedOrRemoved(PeerAddress peer) =>
         peer.MemberId == ownMemberId || membership.IsRemoved(peer.MemberId) || membership.Members.Any(member => member.Id == peer.MemberId);
 
-    private static PeerAddress AddressOf(MemberRecord member) =>
-        new(member.Id, [.. member.PeerUrls.Select(url => new Uri(url, UriKind.Absolute))]);
+    private static PeerAddress AddressOf(MemberRecord member) => new(member.Id, UrlsOf(member));
 }

@@ -17,6 +17,7 @@ internal sealed class PeerInbox(
     EtcdStateMachine stateMachine,
     PeerCalls calls,
     MemberDirectories directories,
+    OwnUrlRecord ownUrls,
     LogTimes times,
     ConsensusState state,
     MemoryBudget memory) : IPeerHandler
@@ -43,6 +44,10 @@ internal sealed class PeerInbox(
     public required string Restore { get; init; }
 
     public DirectoryClaim Directory => directories.Own;
+
+    public UrlClaim? OwnUrls => ownUrls.Claim;
+
+    public ulong AppliedIndex => state.AppliedIndex;
 
     public bool Admit(ulong memberId, DirectoryClaim directory) => directories.Admit(memberId, directory);
 

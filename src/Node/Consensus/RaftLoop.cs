@@ -2,6 +2,7 @@ using System.Diagnostics;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.StateMachine.Membership;
 
 namespace WebEtcd.Node.Consensus;
 
@@ -22,6 +23,7 @@ internal sealed class RaftLoop
     private readonly TermMarks _marks;
     private readonly Resignation _resignation;
     private readonly LeaderRemoval _removal;
+    private readonly UpdateCheck _updates;
     private readonly LeaseDecisions _leaseDecisions;
     private readonly MonotonicClock _clock;
     private readonly long _tickMs;
@@ -44,6 +46,7 @@ internal sealed class RaftLoop
         TermMarks marks,
         Resignation resignation,
         LeaderRemoval removal,
+        UpdateCheck updates,
         MonotonicClock clock,
         long tickMs,
         Action<long> onTick)
@@ -52,6 +55,7 @@ internal sealed class RaftLoop
         _marks = marks;
         _resignation = resignation;
         _removal = removal;
+        _updates = updates;
         _commitMessages = commitMessages;
         _waitingProposals = waitingProposals;
         _leaseDecisions = leaseDecisions;
@@ -180,6 +184,12 @@ internal sealed class RaftLoop
                 return;
             }
 
+            if (_updates.Refuses(message))
+            {
+                // A forwarded proposal has no answer, so its caller times out.
+                return;
+            }
+
             EntryOrigin.SetTime(message.Entries, WallClockMs());
             _commitMessages.FlushSoon(message.From);
         }
@@ -287,6 +297,10 @@ internal sealed class RaftLoop
             {
                 _processor.Reject(proposal, LeaderRemoval.NeedsHandover);
             }
+            else if (FindRefusalOfUpdate(proposal, change) is { } refusal)
+            {
+                _processor.Reject(proposal, refusal);
+            }
             else if (_node.ProposeConfChange(change) == RaftResult.Ok)
             {
                 proposal.Term = term;
@@ -302,6 +316,12 @@ internal sealed class RaftLoop
             _processor.Reject(_payloadProposals);
         }
     }
+
+    /// <summary>--join makes its updates on the leader, for members that already run at their new URLs.</summary>
+    private EtcdError? FindRefusalOfUpdate(Proposal proposal, ConfChange change) =>
+        _node.SoftState.Role == RaftRole.Leader && change.Type == ConfChangeType.UpdateNode && !proposal.IsForLeaderOnly
+            ? _updates.FindRefusal(MembershipChange.Decode(change.Context.Span))
+            : null;
 
     private long WallClockMs() => _clock.Time.GetUtcNow().ToUnixTimeMilliseconds();
 

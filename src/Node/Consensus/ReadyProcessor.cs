@@ -21,6 +21,7 @@ internal sealed class ReadyProcessor(
     ConsensusState state,
     LessorLeadership lessor,
     ReusedLeaseIds reusedLeaseIds,
+    OwnUrlRecord ownUrls,
     IPeerTransport peers,
     DeferredCommitMessages commitMessages,
     SnapshotInstaller snapshots,
@@ -65,9 +66,11 @@ internal sealed class ReadyProcessor(
             {
                 writer.WaitForDisk(wait);
                 snapshots.Install(snapshot, _lastHardState);
+                ownUrls.OnSnapshotInstalled();
             }
 
             reusedLeaseIds.Observe(ready.Entries);
+            ownUrls.Observe(ready.Entries);
             writer.HandOff(ready);
             Trace?.OnReady(ready);
             if (wait != DiskWait.None)

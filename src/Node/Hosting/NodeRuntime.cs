@@ -44,6 +44,7 @@ internal sealed record ConsensusParts(
     Divergence Divergence,
     Resignation Resignation,
     LeaderRemoval Removal,
+    UpdateCheck Updates,
     RemovedExit Exit);
 
 /// <summary>The connections to other members, and the parts that handle their messages, calls and snapshots.</summary>
@@ -350,7 +351,9 @@ internal sealed class NodeRuntime : IDisposable
         }
 
         var exit = new RemovedExit(identity.MemberId, machine.Membership, clock) { Removed = () => hooks.Value.Removed() };
-        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, times, state, memory)
+        var ownUrls = new OwnUrlRecord(identity.MemberId, machine.Membership, state);
+        ownUrls.Observe(log.ReadAll());
+        var peerInbox = new PeerInbox(inbox, admission, storage, snapshotInstaller, machine, peerCalls, directories, ownUrls, times, state, memory)
         {
             Restore = restore,
             Rejected = OnRejected,
@@ -382,7 +385,7 @@ internal sealed class NodeRuntime : IDisposable
             storage, log, recovered.HardState, state, environment.LogRules, memory.Peers, times, clock);
         var processor = new ReadyProcessor(
             writer, environment.LogRules, log, logTrimmer, apply, confChanges, reads, tracker, state,
-            leaseLeadership, reusedLeaseIds, transport, commitMessages, snapshotInstaller, marks, times);
+            leaseLeadership, reusedLeaseIds, ownUrls, transport, commitMessages, snapshotInstaller, marks, times);
         var resignation = new Resignation(state, transport, clock, options.Raft);
         var commitDelay = new CommitDelayMeter(options.Raft.HeartbeatIntervalMs);
         var raft = new RaftNode(RaftConfigOf(options, environment, identity, recovered, memory, machine.AppliedIndex, random, trace));
@@ -405,8 +408,9 @@ internal sealed class NodeRuntime : IDisposable
 
         var waitingProposals = new WaitingProposals(tracker, transport, identity.MemberId, IsCheckpointOverdue);
         var removal = new LeaderRemoval(storage, options.Raft);
+        var updates = new UpdateCheck(identity.MemberId, machine.Membership, transport, options.Cluster.StrictReconfigCheck);
         var loop = new RaftLoop(
-            raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation, removal,
+            raft, processor, commitMessages, waitingProposals, leaseDecisions, divergence, marks, resignation, removal, updates,
             clock, options.Raft.HeartbeatIntervalMs, OnTick);
         var driver = new RaftDriver(
             loop, writer, inbox, clock, error => failStop.Trip(error is LostEntriesException ? CreateLostDataError(options, identity) : error));
@@ -420,7 +424,8 @@ internal sealed class NodeRuntime : IDisposable
             MemberNames = memberNames,
             State = new StateParts(storage, machine, checkpointer, compaction, capture, watchFeeder),
             Consensus = new ConsensusParts(
-                state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation, removal, exit),
+                state, raft, log, writer, loop, driver, inbox, tracker, reads, apply, confChanges, times, divergence, resignation, removal, updates,
+                exit),
             Peers = new PeerParts(transport, peerDirectory, directories, peerInbox, peerCalls, snapshotInstaller, tokenLookup),
             Clock = clock,
             Headers = new ResponseHeaders(identity.ClusterId, identity.MemberId, state),

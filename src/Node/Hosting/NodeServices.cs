@@ -130,6 +130,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Consensus.Reads);
         services.AddPart(node => node.Consensus.Apply);
         services.AddPart(node => node.Consensus.Divergence);
+        services.AddPart(node => node.Consensus.Updates);
         services.AddPart(node => new WriteTrace(node.Consensus.Times, node.Headers.MemberId));
         services.AddPart(node => node.Peers.Transport);
         services.AddPart(node => node.Peers.DataDirectories);
@@ -245,6 +246,7 @@ internal static partial class NodeServices
             p.GetRequiredService<StandbyGuard>()));
         services.AddSingleton<LeaderCalls>();
         services.AddSingleton<ReconfigurationCheck>();
+        services.AddSingleton<MemberChangeCheck>();
         services.AddSingleton<LeadershipTransfer>();
         services.AddSingleton<LearnerProgress>();
         services.AddSingleton<StateReader>();

@@ -27,7 +27,9 @@ internal sealed partial class ClusterService(
     ProposalTracker tracker,
     DriverInbox inbox,
     ResponseHeaders headers,
+    MemberChangeCheck check,
     ReconfigurationCheck reconfigurationCheck,
+    UpdateCheck updates,
     LeaderCalls leader,
     LeadershipTransfer transfer,
     ConsensusState state,
@@ -76,7 +78,7 @@ internal sealed partial class ClusterService(
     public async ValueTask<MemberAddResponse> MemberAddAsync(MemberAddRequest request, CallContext context)
     {
         await learnerGuard.RequireProposerAsync(context);
-        await authorizer.RequireRootAsync(context);
+        await check.RequireRootAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         ulong id = ClusterIds.MemberId(urls, options.InitialClusterToken, clock.Time.GetUtcNow());
         var change = new MembershipChange(MembershipChangeKind.Add, new MemberRecord(id, "", urls, [], request.IsLearner));
@@ -91,9 +93,9 @@ internal sealed partial class ClusterService(
     public async ValueTask<MemberRemoveResponse> MemberRemoveAsync(MemberRemoveRequest request, CallContext context)
     {
         await learnerGuard.RequireProposerAsync(context);
-        await authorizer.RequireRootAsync(context);
+        await check.RequireRootAsync(context);
         var change = MembershipChange.OfId(MembershipChangeKind.Remove, request.ID);
-        await CheckAsync(() => reconfigurationCheck.CheckRemove(FindMember(request.ID)) ?? stateMachine.Membership.Check(change), context);
+        await CheckAsync(() => CheckMember(change, reconfigurationCheck.CheckRemove), context);
         try
         {
             return await RemoveAsync(change, context);
@@ -109,17 +111,23 @@ internal sealed partial class ClusterService(
     public async ValueTask<MemberUpdateResponse> MemberUpdateAsync(MemberUpdateRequest request, CallContext context)
     {
         await learnerGuard.RequireProposerAsync(context);
-        await authorizer.RequireRootAsync(context);
+        await check.RequireRootAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         var change = new MembershipChange(MembershipChangeKind.Update, new MemberRecord(request.ID, "", urls, [], IsLearner: false));
-        await CheckAsync(() => stateMachine.Membership.Check(change), context);
+        if (stateMachine.Membership.Check(change) is null && updates.CutsOff(change) && !await reads.TryCatchUpAsync(context.Cancellation))
+        {
+            throw new EtcdException(UpdateCheck.NotCaughtUp);
+        }
+
+        await CheckAsync(() => stateMachine.Membership.Check(change) ?? updates.FindRefusal(change), context);
         return await ChangeAsync<MemberUpdateResponse>(change, ConfChangeType.UpdateNode, static response => response.Header, context);
     }
 
     public async ValueTask<MemberPromoteResponse> MemberPromoteAsync(MemberPromoteRequest request, CallContext context)
     {
         await learnerGuard.RequireProposerAsync(context);
-        await authorizer.RequireRootAsync(context);
+        await check.RequireRootAsync(context);
+        await leader.WaitForLeaderAsync(context.Cancellation);
         if (leader.IsLeader)
         {
             return await PromoteAsync(request, context, isForwarded: false);
@@ -145,16 +153,12 @@ internal sealed partial class ClusterService(
         return (await PromoteAsync(MemberPromoteRequest.Parser.ParseFrom(request.Span), context, isForwarded: true)).ToByteArray();
     }
 
-    /// <summary>
-    /// Checks a change, and then the caller's current rights. The first check refuses without a quorum too. It is repeated, because the
-    /// wait for the leader can bring other changes.
-    /// </summary>
-    private async ValueTask CheckAsync(Func<EtcdError?> checkChange, CallContext context)
-    {
-        ThrowIfError(checkChange());
-        await authorizer.RequireCurrentRootAsync(context);
-        ThrowIfError(checkChange());
-    }
+    private ValueTask CheckAsync(Func<EtcdError?> checkChange, CallContext context) =>
+        check.RequireAsync(() => ValueTask.FromResult(checkChange()), context);
+
+    private EtcdError? CheckMember(MembershipChange change, Func<MemberRecord, EtcdError?> checkQuorum) =>
+        stateMachine.Membership.Check(change)
+        ?? (stateMachine.Membership.Find(change.Member.Id) is { } member ? checkQuorum(member) : EtcdErrors.MemberNotFound);
 
     private async ValueTask<MemberRemoveResponse> RemoveAsync(MembershipChange change, CallContext context)
     {
@@ -226,22 +230,12 @@ internal sealed partial class ClusterService(
     private async ValueTask<MemberPromoteResponse> PromoteIfCaughtUpAsync(MemberPromoteRequest request, CallContext context, bool isForwarded)
     {
         var change = MembershipChange.OfId(MembershipChangeKind.Promote, request.ID);
-        ThrowIfError(stateMachine.Membership.Check(change));
-        if (!await learners.IsReadyAsync(request.ID, context.Cancellation))
-        {
-            throw new EtcdException(EtcdErrors.LearnerNotReady);
-        }
+        async ValueTask<EtcdError?> CheckLearnerAsync() => stateMachine.Membership.Check(change)
+            ?? (await learners.IsReadyAsync(request.ID, context.Cancellation)
+                ? CheckMember(change, reconfigurationCheck.CheckPromote)
+                : EtcdErrors.LearnerNotReady);
 
-        EtcdError? CheckQuorum() => reconfigurationCheck.CheckPromote(FindMember(request.ID));
-        if (isForwarded)
-        {
-            ThrowIfError(CheckQuorum());
-        }
-        else
-        {
-            await CheckAsync(CheckQuorum, context);
-        }
-
+        await (isForwarded ? check.RequireForwardedAsync(CheckLearnerAsync, context.Cancellation) : check.RequireAsync(CheckLearnerAsync, context));
         return await ChangeAsync<MemberPromoteResponse>(change, ConfChangeType.AddNode, static response => response.Header, context);
     }
 
@@ -258,8 +252,6 @@ internal sealed partial class ClusterService(
         headers.Fill(headerOf(response));
         return response;
     }
-
-    private MemberRecord FindMember(ulong id) => stateMachine.Membership.Find(id) ?? throw new EtcdException(EtcdErrors.MemberNotFound);
 
     private static IReadOnlyList<string> PeerUrlsOf(RepeatedField<string> urlTexts) =>
         urlTexts.Count > 0 && urlTexts.All(IsPeerUrl)

@@ -17,6 +17,14 @@ internal sealed class LeaderCalls(IPeerTransport peers, ConsensusState state, Mo
 
     public bool IsLeader => state.LeaderId == identity.MemberId;
 
+    /// <summary>Waits for a leader as long as an election may take.</summary>
+    /// <exception cref="EtcdException">There is no leader.</exception>
+    public async ValueTask WaitForLeaderAsync(CancellationToken cancellation)
+    {
+        await state.Leader.WaitAsync(cancellation);
+        RequireLeader();
+    }
+
     /// <summary>Calls the current leader and waits for its response, even if another member becomes leader meanwhile.</summary>
     /// <exception cref="EtcdException">There is no leader, it cannot be reached, or its response is an error or unreadable.</exception>
     public async ValueTask<TResponse> AskAsync<TResponse>(

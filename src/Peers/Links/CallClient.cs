@@ -100,7 +100,7 @@ internal sealed class CallClient(ulong peer, PeerRoute route, PeerContext contex
             if (route.Target is { } target)
             {
                 int maxPayload = context.Options.MaxCallBytes + NumberedFrame.Overhead;
-                PeerConnection connection = await context.DialAsync(target, peer, ChannelKind.Call, maxPayload, _stop.Token);
+                PeerConnection connection = await route.Connections.DialAsync(target, ChannelKind.Call, maxPayload, _stop.Token);
                 var calls = new CallConnection(peer, connection, context, state);
                 if (_stop.IsCancellationRequested)
                 {

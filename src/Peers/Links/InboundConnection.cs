@@ -23,7 +23,7 @@ internal sealed class InboundConnection(Socket socket, IPeerStreamFactory stream
 
     /// <summary>Null unless the connection is for raft messages, and has not been aborted.</summary>
     public Arrival? Arrival => _hello is { Channel: ChannelKind.Raft } hello && Volatile.Read(ref _abortReason) is null
-        ? new Arrival((_remote as IPEndPoint)?.Address, hello.Origin)
+        ? new Arrival((_remote as IPEndPoint)?.Address, hello.Origin, new UrlClaim(hello.Urls, hello.UrlFacts.Index), hello.UrlFacts)
         : null;
 
     /// <summary>Completes when the connection is closed and all its work has ended.</summary>

@@ -21,18 +21,6 @@ internal sealed class LinkState
         _since = new MonotonicMoment(clock.Time);
     }
 
-    /// <summary>URL of the connection for raft messages; null while it is disconnected.</summary>
-    public Uri? Url
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _url;
-            }
-        }
-    }
-
     public bool IsConnected
     {
         get
@@ -91,7 +79,11 @@ internal sealed class LinkState
         DateTimeOffset? lastHeard = lastDataMs < 0 ? null : _clock.Time.GetUtcNow().AddMilliseconds(lastDataMs - _clock.NowMs);
         lock (_gate)
         {
-            return new PeerLinkView(peer, _isConnected, _since.WallTime, _roundTrip, lastHeard, queuedMessages, snapshot, _release) { Pings = _pings };
+            return new PeerLinkView(peer, _isConnected, _since.WallTime, _roundTrip, lastHeard, queuedMessages, snapshot, _release)
+            {
+                Pings = _pings,
+                Url = _url,
+            };
         }
     }
 }

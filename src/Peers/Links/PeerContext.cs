@@ -8,7 +8,6 @@ namespace WebEtcd.Peers.Links;
 /// <param name="Stopping">Cancelled when the transport stops.</param>
 internal sealed record PeerContext(
     PeerIdentity Self,
-    OwnUrls OwnUrls,
     PeerTransportOptions Options,
     IPeerHandler Handler,
     PeerDialer Dialer,
@@ -30,10 +29,15 @@ internal sealed record PeerContext(
     {
         PeerHello hello = PeerDialer.CreateHello(Self, peer, channel, Options.Release) with
         {
-            Urls = channel == ChannelKind.Raft ? OwnUrls.Current : [],
             Directory = Handler.Directory,
             Restore = Handler.Restore,
         };
+        if (channel == ChannelKind.Raft)
+        {
+            UrlClaim own = Handler.OwnUrls ?? new UrlClaim(Options.AdvertisedUrls, Index: 0);
+            hello = hello with { Urls = own.Urls, UrlFacts = HelloUrls.Of(own.Index, target.Url) };
+        }
+
         PeerConnection connection = await Dialer.DialAsync(target, hello, maxPayload, cancellation);
         if (Handler.Admit(peer, connection.Directory))
         {

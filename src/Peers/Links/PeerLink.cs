@@ -1,3 +1,4 @@
+using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 
 namespace WebEtcd.Peers.Links;
@@ -39,6 +40,7 @@ internal sealed class PeerLink
         Transfer = _snapshots.Transfer,
         HasName = _urls.Current is { } url && PeerRoute.HasName(url),
         Location = _route.Location,
+        InboundUrls = _route.Arrival?.UrlFacts ?? HelloUrls.None,
         Inbound = _route.Arrival switch
         {
             null => InboundState.None,
@@ -51,9 +53,11 @@ internal sealed class PeerLink
 
     public void SetUrls(IReadOnlyList<Uri> urls)
     {
-        if (_urls.Replace(urls))
+        bool hasChanged = _urls.Replace(urls);
+        _route.Connections.CloseOutdated();
+        if (hasChanged)
         {
-            _raft.UrlsChanged();
+            _raft.Redial();
         }
     }
 
@@ -91,6 +95,7 @@ internal sealed class PeerLink
 
     public void Sweep(long nowMs)
     {
+        _route.Connections.CloseOutdated();
         _raft.Sweep(nowMs);
         _calls.Sweep(nowMs);
         _snapshots.Sweep(nowMs);

@@ -1,12 +1,13 @@
 using System.Net;
 using WebEtcd.Peers.Protocol;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Peers.Links;
 
 /// <summary>A peer's open connection for raft messages to this member.</summary>
 /// <param name="Source">The address that the connection comes from.</param>
 /// <param name="Origin">Null from earlier releases.</param>
-internal sealed record Arrival(IPAddress? Source, PeerOrigin? Origin)
+internal sealed record Arrival(IPAddress? Source, PeerOrigin? Origin, UrlClaim Claim, HelloUrls UrlFacts)
 {
     /// <summary>Null if NAT or a proxy lies between, or if the process was started under another URL.</summary>
     public IPAddress? AddressFor(Uri url) => Origin is not null && Origin.Address.Equals(Source) && Origin.Advertises(url) ? Source : null;
@@ -15,6 +16,7 @@ internal sealed record Arrival(IPAddress? Source, PeerOrigin? Origin)
 /// <summary>
 /// Chooses the address at which a peer is dialed. Its name comes first. If that fails, a cache may have an old address, so the fallback is
 /// the address from which the peer has connected, or else the one at which it was lately reached. The handshake is the same at all of them.
+/// If the peer's hello has newer URLs than this member's record, they come last.
 /// Only the sender's own thread dials for raft messages; the rest is thread-safe.
 /// </summary>
 internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, Func<Arrival?> findArrival)
@@ -34,6 +36,8 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
     /// <summary>Called with a fallback address when the peer was reached at another one.</summary>
     public Action<IPAddress>? FallbackLeft { get; set; }
 
+    public DialedConnections Connections { get; } = new(peer, urls, context);
+
     public Arrival? Arrival => findArrival();
 
     public PeerLocation? Location => _current is { Connection.IsClosed: false } current && HasName(current.Url)
@@ -52,7 +56,7 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
 
             // A name that leads to a proxy is looked up again, since a proxy may keep old connections and take no new ones.
             bool isPinned = connection == _unconfirmed || connection.RemoteAddress!.Equals(Arrival?.AddressFor(current.Url));
-            return new DialTarget(current.Url, isPinned ? [connection.RemoteAddress!] : null);
+            return new DialTarget(current.Url, isPinned ? [connection.RemoteAddress!] : null) { ClaimIndex = current.ClaimIndex };
         }
     }
 
@@ -119,15 +123,41 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
         }
     }
 
+    /// <summary>
+    /// Dials the newer URLs in the hello of the peer's open connection. Returns null if there are none, or if they fail. A refusal has no
+    /// effect on this member, as at a fallback.
+    /// </summary>
+    public (Uri Url, PeerConnection Connection)? TryClaim(CancellationToken stop)
+    {
+        if (Arrival?.Claim is not { } claim)
+        {
+            return null;
+        }
+
+        foreach (Uri url in claim.FindNewer(urls.All, context.Handler.AppliedIndex))
+        {
+            try
+            {
+                return (url, Dial(new DialTarget(url) { ClaimIndex = claim.Index }, stop));
+            }
+            catch (Exception e) when (IsDialFailure(e))
+            {
+                PeerLog.ClaimFailed(context.Logger, peer, UrlText.Of(url), e.Message);
+            }
+        }
+
+        return null;
+    }
+
     private static bool IsDialFailure(Exception e) => e is PeerRefusedException || PeerFailure.IsConnectionLoss(e);
 
     private IPAddress? FallbackOf(Uri url) => HasName(url) ? Arrival?.AddressFor(url) ?? context.Addresses.Find(url) : null;
 
     private PeerConnection Dial(DialTarget target, CancellationToken stop)
     {
-        PeerConnection connection = context.DialAsync(target, peer, ChannelKind.Raft, MaxPongBytes, stop).GetAwaiter().GetResult();
+        PeerConnection connection = Connections.DialAsync(target, ChannelKind.Raft, MaxPongBytes, stop).GetAwaiter().GetResult();
         PeerConnection? previous = Interlocked.Exchange(ref _unconfirmed, target.Addresses is null ? null : connection);
-        _current = new Current(target.Url, connection);
+        _current = new Current(target.Url, target.ClaimIndex, connection);
         if (previous?.RemoteAddress is { } old && !old.Equals(connection.RemoteAddress))
         {
             FallbackLeft?.Invoke(old);
@@ -183,5 +213,5 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
         }
     }
 
-    private sealed record Current(Uri Url, PeerConnection Connection);
+    private sealed record Current(Uri Url, ulong ClaimIndex, PeerConnection Connection);
 }

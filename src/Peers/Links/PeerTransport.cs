@@ -36,7 +36,7 @@ internal sealed class PeerTransport : IPeerTransport
     {
         var blocks = new PartitionSwitches();
         var dialer = new PeerDialer(options, streams, blocks, delays);
-        _context = new PeerContext(self, new OwnUrls(), options, handler, dialer, blocks, new MonotonicClock(time), logger, _stopping.Token)
+        _context = new PeerContext(self, options, handler, dialer, blocks, new MonotonicClock(time), logger, _stopping.Token)
         {
             Meters = meters ?? new PeerMeters(),
             Delays = delays,
@@ -77,11 +77,6 @@ internal sealed class PeerTransport : IPeerTransport
             if (_stopTask is not null)
             {
                 return;
-            }
-
-            if (peers.FirstOrDefault(peer => peer.MemberId == _context.Self.MemberId) is { } self)
-            {
-                _context.OwnUrls.Current = self.Urls;
             }
 
             oldLinks = _links;

@@ -16,6 +16,8 @@ internal sealed class PeerUrls(IReadOnlyList<Uri> urls)
         }
     }
 
+    public IReadOnlyList<Uri> All => _urls;
+
     public int Count => _urls.Count;
 
     public void SwitchToNext() => Interlocked.Increment(ref _index);
@@ -33,14 +35,4 @@ internal sealed class PeerUrls(IReadOnlyList<Uri> urls)
         _urls = urls;
         return true;
     }
-}
-
-/// <summary>
-/// This member's URLs, which it sends when it connects, for members that do not have them yet. A membership change can replace them while links are connected.
-/// </summary>
-internal sealed class OwnUrls
-{
-    private volatile IReadOnlyList<Uri> _urls = [];
-
-    public IReadOnlyList<Uri> Current { get => _urls; set => _urls = value; }
 }

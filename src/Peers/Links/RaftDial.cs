@@ -76,6 +76,12 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerRoute route, PeerC
             return Connected(Url, connection);
         }
 
+        if (haveAllUrlsFailed && route.TryClaim(_stop.Token) is { } claimed)
+        {
+            Url = claimed.Url;
+            return Connected(claimed.Url, claimed.Connection);
+        }
+
         Remember(failure);
         urls.SwitchToNext();
         return null;

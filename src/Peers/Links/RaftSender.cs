@@ -13,7 +13,6 @@ internal sealed class RaftSender
     private const long ReportIntervalMs = 1000;
 
     private readonly ulong _peer;
-    private readonly PeerUrls _urls;
     private readonly PeerContext _context;
     private readonly LinkState _state;
     private readonly OutboundQueue _queue;
@@ -31,7 +30,6 @@ internal sealed class RaftSender
     public RaftSender(ulong peer, PeerUrls urls, PeerRoute route, PeerContext context, LinkState state)
     {
         _peer = peer;
-        _urls = urls;
         _context = context;
         _state = state;
         _queue = new OutboundQueue(context.Options.QueueMessages, context.Options.QueueBytes);
@@ -101,17 +99,6 @@ internal sealed class RaftSender
 
     /// <summary>Called periodically: closes the connection if the peer does not respond.</summary>
     public void Sweep(long nowMs) => _stream?.Sweep(nowMs);
-
-    /// <summary>Closes a connection to an outdated URL, and dials the new URLs.</summary>
-    public void UrlsChanged()
-    {
-        if (_state.Url is { } url && !_urls.Contains(url))
-        {
-            _stream?.Abort("the peer has moved");
-        }
-
-        _queue.Redial();
-    }
 
     public void Stop()
     {

@@ -147,7 +147,8 @@ internal sealed class SnapshotTransfer(ulong peer, Message message, PeerRoute ro
     private async Task AttemptAsync(ISnapshotSource source)
     {
         DialTarget target = route.Target ?? throw new IOException("the peer has no URL");
-        using PeerConnection connection = await context.DialAsync(target, peer, ChannelKind.Snapshot, SnapshotAttempt.MaxAnswerBytes, _cancellation.Token);
+        using PeerConnection connection =
+            await route.Connections.DialAsync(target, ChannelKind.Snapshot, SnapshotAttempt.MaxAnswerBytes, _cancellation.Token);
         await using CancellationTokenRegistration abort =
             _cancellation.Token.UnsafeRegister(static connectionState => ((PeerConnection)connectionState!).Abort("the transfer was given up"), connection);
         var attempt = new SnapshotAttempt(peer, connection, context, state, sentBytes => Interlocked.Exchange(ref _sentBytes, sentBytes));

@@ -12,6 +12,9 @@ internal sealed record DialTarget(Uri Url, IPAddress[]? Addresses = null)
 {
     /// <summary>Ends the lookup and the connecting early, but not the handshake.</summary>
     public CancellationToken ConnectLimit { get; init; }
+
+    /// <summary>The <see cref="UrlClaim.Index"/> of a URL that only the peer's hello names; 0 for a recorded URL.</summary>
+    public ulong ClaimIndex { get; init; }
 }
 
 /// <summary>The port has accepted the connection and then said nothing, as that of a frozen process does.</summary>

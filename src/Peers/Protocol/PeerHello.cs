@@ -18,7 +18,7 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
     private const int MaxSoftwareBytes = 64;
     private const int MaxUrlBytes = 512;
 
-    /// <summary>URLs of the sender, for a receiver that does not have them yet. URLs beyond the size limit are omitted.</summary>
+    /// <summary>URLs of the sender, for a receiver that has none or older ones. URLs beyond the size limit are omitted.</summary>
     public IReadOnlyList<Uri> Urls { get; init; } = [];
 
     public DirectoryClaim Directory { get; init; }
@@ -29,9 +29,12 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
     /// <summary>Only for raft messages.</summary>
     public PeerOrigin? Origin { get; init; }
 
+    /// <summary>Only for raft messages.</summary>
+    public HelloUrls UrlFacts { get; init; } = HelloUrls.None;
+
     public void Write(FrameBuffer buffer)
     {
-        byte[] texts = TextFields.Encode(Restore, Origin?.Text ?? "");
+        byte[] texts = TextFields.Encode(Restore, Origin?.Text ?? "", UrlFacts.Text);
         byte[] software = Encoding.UTF8.GetBytes(Software);
         int length = Math.Min(software.Length, MaxSoftwareBytes);
         byte[] urls = EncodeUrls();
@@ -71,6 +74,7 @@ internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong Clus
             Directory = DirectoryField.Read(remainingData),
             Restore = TextFields.ReadAfterDirectory(remainingData, number: 0),
             Origin = PeerOrigin.Parse(TextFields.ReadAfterDirectory(remainingData, number: 1)),
+            UrlFacts = HelloUrls.Parse(TextFields.ReadAfterDirectory(remainingData, number: 2)),
         };
     }
 

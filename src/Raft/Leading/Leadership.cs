@@ -56,11 +56,13 @@ internal sealed class Leadership
         if (++_ticksSinceHeartbeats == _config.HeartbeatTicks)
         {
             _ticksSinceHeartbeats = 0;
-            _replication.SendHeartbeats(_reads.HeartbeatContext);
+            SendHeartbeats();
         }
 
         return true;
     }
+
+    public void SendHeartbeats() => _replication.SendHeartbeats(_reads.HeartbeatContext);
 
     public RaftResult Propose(EntryType type, IReadOnlyList<ReadOnlyMemory<byte>> payloads)
     {

@@ -54,15 +54,6 @@ public sealed class PeerDirectoryTests : IAsyncDisposable
     }
 
     [Fact]
-    public void The_transport_gets_the_urls_of_this_member()
-    {
-        Add(1);
-        Directory().Refresh();
-
-        Assert.Equal(1, Assert.Single(_links.Peers).Urls[0].Port);
-    }
-
-    [Fact]
     public void An_introduced_member_is_a_peer_until_the_membership_contains_it()
     {
         Add(2);

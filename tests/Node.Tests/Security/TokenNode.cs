@@ -43,6 +43,8 @@ internal static class TokenNode
         ErrorOfAsync(node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes(key), RangeEnd = AuthNode.Bytes(end) }, caller));
 
     public static Task<EtcdError?> ErrorOfAsync<T>(ValueTask<T> call) => RpcMatrixTests.ErrorOfAsync(call.AsTask);
+
+    public static Task<EtcdError?> ErrorOfAsync(ValueTask call) => RpcMatrixTests.ErrorOfAsync(call.AsTask);
 }
 
 /// <summary>The system's clock, which a test can put forward.</summary>

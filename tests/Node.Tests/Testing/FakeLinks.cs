@@ -19,6 +19,8 @@ internal sealed class FakeLinks : IPeerTransport
     public void Add(ulong member, bool isConnected, DateTimeOffset since) =>
         _links.Add(new PeerLinkView(member, isConnected, since, RoundTrip: null, LastHeard: null, QueuedMessages: 0, Snapshot: null, Version: null));
 
+    public void Add(PeerLinkView link) => _links.Add(link);
+
     public void Start()
     {
     }

@@ -18,6 +18,10 @@ internal sealed class FakePeerHandler : IPeerHandler
 
     public ConcurrentDictionary<ulong, bool> Removed { get; } = new();
 
+    public UrlClaim? OwnUrls { get; set; }
+
+    public ulong AppliedIndex { get; set; }
+
     public string Restore { get; set; } = "";
 
     public TaskCompletionSource<ulong> ToldRemoved { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

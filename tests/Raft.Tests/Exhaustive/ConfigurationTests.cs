@@ -139,13 +139,18 @@ public abstract class ConfigurationTests(bool preVote) : RaftTest(preVote)
             bool leads = members.Voters.Contains(3UL);
             Expect.Equal(leads ? new SoftState(3, RaftRole.Leader) : default, leader.Node.SoftState);
             Expect.Sequence(leads ? members.All.Select(Progress) : [], leader.Node.Status().Progress);
-            Expect.Messages(members.All.Except(before.All).Select(Probe), leader.Drain());
+            bool leavesOneVoter = !leads && members.Voters.Length == 1;
+            Expect.Messages(
+                leavesOneVoter ? members.All.Except([3UL]).Select(Heartbeat) : members.All.Except(before.All).Select(Probe),
+                leader.Drain());
 
             MemberProgress Progress(ulong id) => before.All.Contains(id)
                 ? new(id, ProgressState.Replicate, entry.Index, entry.Index + 1, members.Learners.Contains(id), true, 0)
                 : new(id, ProgressState.Probe, 0, entry.Index, members.Learners.Contains(id), true, 0) { IsPaused = true };
 
             Message Probe(ulong id) => Entries.Append(3, 1, 1, entry.Index - 1, entry.Index, entry).With(m => m.To = id);
+
+            Message Heartbeat(ulong id) => new() { Type = MessageType.Heartbeat, From = 3, To = id, Term = 1, Commit = entry.Index };
         }
     }
 }

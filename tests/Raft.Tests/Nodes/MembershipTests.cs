@@ -150,6 +150,21 @@ public abstract class MembershipTests(bool preVote) : RaftTest(preVote)
     }
 
     [Fact, Trait("Rule", "32")]
+    public void A_removed_leader_sends_heartbeats_only_if_one_voter_remains()
+    {
+        TestNode ofTwo = CommittedLeader(1, 2);
+        TestNode ofThree = CommittedLeader(1, 2, 3);
+
+        ofTwo.Node.ApplyConfChange(Remove(1));
+        ofThree.Node.ApplyConfChange(Remove(1));
+
+        Message heartbeat = Assert.Single(ofTwo.Drain());
+        Assert.Equal((MessageType.Heartbeat, 2UL, ofTwo.Commit), (heartbeat.Type, heartbeat.To, heartbeat.Commit));
+        Assert.Equal(RaftRole.Follower, ofTwo.Role);
+        Assert.Empty(ofThree.Drain());
+    }
+
+    [Fact, Trait("Rule", "32")]
     public void Removing_a_voter_commits_entries_that_only_it_had_not_confirmed()
     {
         TestNode leader = CommittedLeader(1, 2);

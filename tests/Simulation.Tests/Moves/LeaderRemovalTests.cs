@@ -257,7 +257,9 @@ public sealed class LeaderRemovalTests
         ClusterOptions options = NodeSizes.Options(world.Settings).Cluster;
         var service = new ClusterService(
             life.State, consensus.Reads, consensus.Tracker, consensus.Inbox, node.Headers,
+            new MemberChangeCheck(consensus.Reads, life.Services.Callers),
             new ReconfigurationCheck(life.State, life.Port, node.Identity, life.Member.Time, options),
+            consensus.Updates,
             new LeaderCalls(life.Port, consensus.State, node.Clock, node.Identity),
             MoveWorld.TransferOf(life), consensus.State, life.Services.Learners, life.Services.Gate,
             life.Services.Callers, node.Clock, node.Meters, options, NullLogger<ClusterService>.Instance);

@@ -42,17 +42,19 @@ public sealed class CurrentRightsTests
         CallContext alice = await node.LoginAsync("alice", "apw");
         IClusterService cluster = node.Get<IClusterService>();
 
-        // From now on, each wait for the leader fails with this error.
-        node.Runtime.Consensus.Reads.Close(EtcdErrors.Timeout);
-        Assert.Equal(EtcdErrors.Timeout, await ChangeAsync(node, "role", root));
-        Assert.Equal(EtcdErrors.Timeout, await ChangeAsync(node, "member", root));
-        Assert.Equal(EtcdErrors.PermissionDenied, await ChangeAsync(node, "role", alice));
+        // A change of members is refused after a wait, which MemberChangeCheckTests lets run out.
         Assert.Equal(EtcdErrors.PermissionDenied, await ChangeAsync(node, "member", alice));
         Assert.Equal(EtcdErrors.MemberBadUrls, await TokenNode.ErrorOfAsync(cluster.MemberAddAsync(new(), root)));
         Assert.Equal(EtcdErrors.MemberNotFound, await TokenNode.ErrorOfAsync(cluster.MemberRemoveAsync(new() { ID = 1 }, root)));
         Assert.Equal(EtcdErrors.MemberNotFound, await TokenNode.ErrorOfAsync(cluster.MemberPromoteAsync(new() { ID = 1 }, root)));
         var update = new MemberUpdateRequest { ID = 1, PeerURLs = { EndingClusters.NewPeerUrl() } };
         Assert.Equal(EtcdErrors.MemberNotFound, await TokenNode.ErrorOfAsync(cluster.MemberUpdateAsync(update, root)));
+
+        // From now on, each wait for the leader fails with this error.
+        node.Runtime.Consensus.Reads.Close(EtcdErrors.Timeout);
+        Assert.Equal(EtcdErrors.Timeout, await ChangeAsync(node, "role", root));
+        Assert.Equal(EtcdErrors.Timeout, await ChangeAsync(node, "member", root));
+        Assert.Equal(EtcdErrors.PermissionDenied, await ChangeAsync(node, "role", alice));
 
         // Keys, alarms and the node's own proposals gain no wait.
         Assert.Null(await node.PutAsync("k", root));
