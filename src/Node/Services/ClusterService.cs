@@ -77,8 +77,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberAddResponse> MemberAddAsync(MemberAddRequest request, CallContext context)
     {
-        await learnerGuard.RequireProposerAsync(context);
-        await check.RequireRootAsync(context);
+        await AdmitChangeAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         ulong id = ClusterIds.MemberId(urls, options.InitialClusterToken, clock.Time.GetUtcNow());
         var change = new MembershipChange(MembershipChangeKind.Add, new MemberRecord(id, "", urls, [], request.IsLearner));
@@ -92,8 +91,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberRemoveResponse> MemberRemoveAsync(MemberRemoveRequest request, CallContext context)
     {
-        await learnerGuard.RequireProposerAsync(context);
-        await check.RequireRootAsync(context);
+        await AdmitChangeAsync(context);
         var change = MembershipChange.OfId(MembershipChangeKind.Remove, request.ID);
         await CheckAsync(() => CheckMember(change, reconfigurationCheck.CheckRemove), context);
         try
@@ -110,8 +108,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberUpdateResponse> MemberUpdateAsync(MemberUpdateRequest request, CallContext context)
     {
-        await learnerGuard.RequireProposerAsync(context);
-        await check.RequireRootAsync(context);
+        await AdmitChangeAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         var change = new MembershipChange(MembershipChangeKind.Update, new MemberRecord(request.ID, "", urls, [], IsLearner: false));
         if (stateMachine.Membership.Check(change) is null && updates.CutsOff(change) && !await reads.TryCatchUpAsync(context.Cancellation))
@@ -125,8 +122,7 @@ internal sealed partial class ClusterService(
 
     public async ValueTask<MemberPromoteResponse> MemberPromoteAsync(MemberPromoteRequest request, CallContext context)
     {
-        await learnerGuard.RequireProposerAsync(context);
-        await check.RequireRootAsync(context);
+        await AdmitChangeAsync(context);
         await leader.WaitForLeaderAsync(context.Cancellation);
         if (leader.IsLeader)
         {
@@ -151,6 +147,18 @@ internal sealed partial class ClusterService(
 
         var context = new CallContext { Cancellation = cancellation };
         return (await PromoteAsync(MemberPromoteRequest.Parser.ParseFrom(request.Span), context, isForwarded: true)).ToByteArray();
+    }
+
+    private async ValueTask AdmitChangeAsync(CallContext context)
+    {
+        if (learnerGuard.IsLearner)
+        {
+            // This member may not have applied its promotion yet.
+            await reads.TryCatchUpAsync(context.Cancellation);
+        }
+
+        await learnerGuard.RequireProposerAsync(context);
+        await check.RequireRootAsync(context);
     }
 
     private ValueTask CheckAsync(Func<EtcdError?> checkChange, CallContext context) =>

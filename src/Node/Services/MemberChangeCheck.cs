@@ -9,7 +9,7 @@ namespace WebEtcd.Node.Services;
 /// Checks a change of members and its caller. A member may not have applied the previous change yet, and callers take a refusal such as
 /// "member not found" as final. So the member catches up before it refuses, and then repeats the whole check.
 /// </summary>
-internal sealed class MemberChangeCheck(ReadIndexCoordinator reads, Authorizer authorizer)
+internal sealed class MemberChangeCheck(ReadIndexCoordinator reads, ConsensusState state, Authorizer authorizer)
 {
     private static readonly EtcdError ListIsBehind = EtcdErrors.Unhealthy with
     {
@@ -59,7 +59,7 @@ internal sealed class MemberChangeCheck(ReadIndexCoordinator reads, Authorizer a
         if (!await reads.TryCatchUpAsync(cancellation))
         {
             // Without a leader, no later list can be had. Callers repeat a change after "unhealthy cluster".
-            throw new EtcdException(reads.IsLeaderLost() ? first : ListIsBehind);
+            throw new EtcdException(state.LeaderId == 0 ? first : ListIsBehind);
         }
     }
 

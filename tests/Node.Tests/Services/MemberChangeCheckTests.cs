@@ -49,8 +49,11 @@ public sealed class MemberChangeCheckTests
         await using AuthNode node = await AuthNode.StartAsync();
         ManualTime time = new();
         MonotonicClock clock = new(time);
-        ReadIndexCoordinator silent = TestParts.Reads(new DriverInbox(), TestParts.State(leaderId: leader), clock, timeoutMs: 7000);
-        MemberChangeCheck check = new(silent, node.Get<Authorizer>());
+        ConsensusState state = TestParts.State(leaderId: leader);
+
+        // A known leader counts also while this member's disk or its connection to that leader fails.
+        ReadIndexCoordinator silent = TestParts.Reads(new DriverInbox(), state, clock, timeoutMs: 7000, isLeaderLost: () => true);
+        MemberChangeCheck check = new(silent, state, node.Get<Authorizer>());
 
         Task<EtcdError?> refusal = TokenNode.ErrorOfAsync(check.RequireAsync(() => new(EtcdErrors.MemberNotFound), CallContext.None));
 

@@ -112,6 +112,7 @@ public sealed class LeaseScenarioTests
         using LeaseWorld world = Start();
         long id = world.Grant(1, 60)[0];
         MemberLife follower = world.Followers[0].Life!;
+        world.CatchUp(follower);
         world.CutOff(follower.Member);
         SimulatedStream stream = Renew(world, follower, [id]);
         world.RunFor(4 * Second);
@@ -255,6 +256,7 @@ public sealed class LeaseScenarioTests
         using LeaseWorld world = Start();
         long id = world.Grant(1, 60)[0];
         MemberLife follower = world.Followers[0].Life!;
+        world.CatchUp(follower);
         world.CutOff(follower.Member);
         SimulatedStream[] patient = [.. Enumerable.Range(0, 6).Select(_ => Renew(world, follower, [.. Enumerable.Repeat(id, 450)]))];
         world.RunFor(10 * Millisecond);

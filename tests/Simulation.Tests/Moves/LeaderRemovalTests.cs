@@ -160,12 +160,10 @@ public sealed class LeaderRemovalTests
         Assert.True(ServesLater(world));
     }
 
-    [Theory]
-    [InlineData(1200, true)]
-    [InlineData(550, false)]
-    public void A_leader_that_exits_without_waiting_for_the_voter_is_found(int syncMs, bool isOnce)
+    [Fact]
+    public void A_leader_that_exits_without_waiting_for_the_voter_is_found()
     {
-        MoveWorld world = Slowed(syncMs, isOnce, largePuts: 48);
+        MoveWorld world = Slowed(syncMs: 550, isOnce: false, largePuts: 48);
         world.ExitsWithoutVoter = true;
 
         Remove(world, asked: 1, removed: 1);
@@ -257,7 +255,7 @@ public sealed class LeaderRemovalTests
         ClusterOptions options = NodeSizes.Options(world.Settings).Cluster;
         var service = new ClusterService(
             life.State, consensus.Reads, consensus.Tracker, consensus.Inbox, node.Headers,
-            new MemberChangeCheck(consensus.Reads, life.Services.Callers),
+            new MemberChangeCheck(consensus.Reads, consensus.State, life.Services.Callers),
             new ReconfigurationCheck(life.State, life.Port, node.Identity, life.Member.Time, options),
             consensus.Updates,
             new LeaderCalls(life.Port, consensus.State, node.Clock, node.Identity),

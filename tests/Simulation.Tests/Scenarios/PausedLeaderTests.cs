@@ -96,6 +96,7 @@ public sealed class PausedLeaderTests
         world.Found();
         world.RunUntil(() => world.Leader is not null);
         world.RunFor(WorldSettings.Second);
+        world.CatchUp(world.Leader!);
         return (world, world.Leader!);
     }
 

@@ -136,6 +136,13 @@ internal class SimulatedWorld
         }
     }
 
+    /// <summary>Runs the first read round of a member, which a real node requests at its start.</summary>
+    public void CatchUp(MemberLife life)
+    {
+        life.Enter(() => _ = life.Runtime.Consensus.Reads.AskAsync());
+        RunUntil(() => life.Runtime.Consensus.State.ClusterState.HasCaughtUp);
+    }
+
     /// <summary>
     /// Call it when the clients have stopped. A member without a leader retries their last renewals for five seconds, and holds their slots meanwhile.
     /// </summary>

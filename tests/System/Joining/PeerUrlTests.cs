@@ -42,19 +42,26 @@ public sealed partial class PeerUrlTests : ClusterTest
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Of_two_updates_that_are_sent_together_at_most_one_takes_effect(bool includesLeader)
+    public async Task Of_two_updates_that_are_sent_together_one_takes_effect(bool includesLeader)
     {
         ServerCluster cluster = await StartAsync(Options);
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember[] targets = [.. cluster.Members.OrderBy(member => member == leader != includesLeader).Take(2)];
         await ExpectAllServeAsync(cluster);
-
-        await Task.WhenAll(targets.Select(target => leader.Client.MemberUpdateAsync(target.Id, NewUrl())));
-
         ClusterMember untouched = cluster.Members.Except(targets).Single();
-        await PutAsync(untouched);
-        MemberListResponse list = await Eventually.GetAsync("the members", async () => (await untouched.Client.MemberListAsync()).Response);
-        Assert.InRange(list.Members.Count(row => cluster.Members.All(member => member.AdvertisedPeerUrl != row.PeerURLs[0])), 0, 1);
+
+        // Each member receives its own update, so the leader judges at least one that was forwarded.
+        int moved = 0;
+        await Eventually.TrueAsync("an update", async () =>
+        {
+            await Task.WhenAll(targets.Select(target => target.Client.MemberUpdateAsync(target.Id, NewUrl())));
+            await PutAsync(untouched);
+            MemberListResponse list = await Eventually.GetAsync("the members", async () => (await untouched.Client.MemberListAsync()).Response);
+            moved = list.Members.Count(row => cluster.Members.All(member => member.AdvertisedPeerUrl != row.PeerURLs[0]));
+            return moved > 0;
+        });
+
+        Assert.Equal(1, moved);
     }
 
     /// <summary>The two orders of "Change the address of a member" in docs/cluster.md, with their commands.</summary>
