@@ -150,6 +150,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             Alarms = [.. state.GetProperty("corruptAlarms").EnumerateArray().Select(IdOf)],
             Joins = state.GetProperty("joins").GetBoolean(),
             HasForceFlag = state.GetProperty("forceFlag").GetBoolean(),
+            IsRemoved = IsSet(state, "removed"),
             UnsyncedEntries = state.TryGetProperty("unsyncedEntries", out JsonElement unsynced) ? unsynced.GetUInt64() : 0,
             Damage = state.TryGetProperty("damage", out JsonElement damage) ? damage.GetString() : null,
             LogDirectory = state.GetProperty("walDirectory").ToString(),

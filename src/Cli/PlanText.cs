@@ -70,6 +70,7 @@ internal static class PlanText
             .Select(copy => $"{NameOf(copy)}: {copy.Summary.Describe()}"
                 + (copy.Summary.LastIndex > copy.AppliedIndex ? $", applied up to {copy.AppliedIndex}" : "")
                 + (copy.IsBlank ? ", not known to have had the cluster's state" : "")
+                + (copy.State.IsRemoved ? ", removed from its cluster" : "")
                 + (copy.IsUnchecked ? ", not checked for damage" : "")
                 + (copy.State.Damage is null ? "" : ", damaged")
                 + (copy.StoreDiffers ? ", stopped because its store differs" : "")),
@@ -360,6 +361,8 @@ internal static class PlanText
                 + "whose data may differ or is unusable, and those that do not respond.",
             Remedy.Force => $"{newest} Too few members can continue with this data to form a quorum. "
                 + $"The steps therefore use it to start a new single-member cluster. {AfterForce}",
+            Remedy.Rescue => $"{newest} Its member was removed from the cluster, and no other data set that was read has the same writes. "
+                + "The steps therefore save a backup of it, and restore the cluster from that backup.",
             _ => $"{newest} The steps restore the cluster from this backup, so it will have only the writes in that backup.",
         };
     }

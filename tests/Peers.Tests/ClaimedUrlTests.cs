@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using WebEtcd.Peers.Protocol;
 using WebEtcd.Peers.Tests.Fakes;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Network;

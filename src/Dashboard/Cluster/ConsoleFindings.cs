@@ -85,7 +85,7 @@ internal static class ConsoleFindings
                 isFull
                     ? "Look for the largest folders on the Space page. Then compact, defragment each member, and disarm the alarm, "
                         + "with etcdctl."
-                    : "Read the log of that member, and replace it if its data differs. Then disarm the alarm with etcdctl.");
+                    : $"Read the log of that member. {RecoverySteps.CompareBackups} Then disarm the alarm with etcdctl.");
         }
     }
 

@@ -53,6 +53,7 @@ internal static class DirectoryCopy
             : (recovered.LogStartTerm, recovered.LogStartIndex);
         CopySummary summary = MemberCopy.Summarize(machine, lastTerm, lastIndex);
         ulong appliedIndex = machine.AppliedIndex;
+        bool isRemoved = machine.Membership.IsRemoved(identity.MemberId);
         Apply(machine, recovered.Entries);
 
         string name = machine.Membership.NameOrId(identity.MemberId);
@@ -65,6 +66,7 @@ internal static class DirectoryCopy
             {
                 HasStopped = stopReason is not null,
                 HasForceFlag = new JoinNotes(storage).Current.HadForceFlag,
+                IsRemoved = isRemoved,
                 Damage = storage.Verifier.Damage?.Message,
                 LogDirectory = logDirectory ?? "",
             },

@@ -36,10 +36,10 @@ internal sealed partial class DisplacementWatch(
             + $"{outlook} "
             + "A restart would find other data, incomplete data or none.";
         IEnumerable<string> endpoint = clientUrls.Take(1).Select(url => $"--endpoints={UrlText.Of(url)}");
-        string save = CommandText.Of(["etcdctl", .. endpoint, "snapshot", "save", "rescue.db"]);
+        string save = CommandText.Of(["etcdctl", .. endpoint, "snapshot", "save", RecoverySteps.RescueFile]);
         string repair = hasLostFiles
-            ? "Then put the files back if they were moved. Otherwise replace this member, or restore that backup if it is the only one."
-            : "To keep this data, move it back, or stop the member and start it with the new paths.";
+            ? $"{RecoverySteps.PutFilesBack}. If they are gone, replace this member, or restore that backup if it is the only one."
+            : $"{RecoverySteps.PutFilesBack}. To leave them at the new paths instead, stop the member, and start it with those paths.";
         string title = hasLostFiles ? "Files of the running member are missing" : "The data of the running member was moved";
         string nextStep = $"Save a backup before any restart, with '{save}'. {repair}";
         return new Finding(FindingLevel.Warning, FindingCodes.DataDisplaced, title, cause, nextStep) { IsNotifiedAtOnce = true };

@@ -34,6 +34,7 @@ internal static class LocalCopies
         {
             bool isKept = Path.GetFileName(directory).StartsWith(KeptFolders.Prefix, StringComparison.Ordinal);
             string root = isKept ? Path.GetDirectoryName(directory)! : directory;
+            DeniedAccess.ThrowIfOutOfReach(Path.Combine(root, "member"));
             kept = KeptFolders.In(root);
             return (isKept ? ReadKeptFolder(root, directory, revisions) : ReadMember(root, revisions)) with { KeptFolders = kept };
         }

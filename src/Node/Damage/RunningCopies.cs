@@ -64,6 +64,7 @@ internal sealed class RunningCopies(
             Alarms = [.. machine.Alarms.Get(AlarmType.Corrupt).Select(alarm => alarm.MemberID).Where(id => id != Fence.MemberId)],
             Joins = options.Join.IsOn,
             HasForceFlag = options.Cluster.ForceNewCluster,
+            IsRemoved = machine.Membership.IsRemoved(headers.MemberId),
             UnsyncedEntries = consensus.UnsyncedEntries,
             Damage = storage.Verifier.Damage?.Message,
             LogDirectory = logDirectory ?? "",

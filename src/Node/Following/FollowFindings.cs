@@ -62,12 +62,13 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         }
         else if (status.Problem is { } problem)
         {
+            (string cause, string? nextStep) = StandbyRefusal.Split(problem);
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.SourceUnreachable,
                 "This cluster cannot follow its source",
-                $"{problem.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
-                problem switch
+                $"{cause.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
+                nextStep ?? problem switch
                 {
                     RevisionCopier.MemoryProblem =>
                         $"Restart the members of this cluster with a larger memory limit, or first try compacting {status.Source}.",

@@ -75,20 +75,17 @@ internal sealed partial class RevisionCopier(
     private async Task BeginAsync(CancellationToken cancellation)
     {
         SourceState state = await source.ReadStateAsync(cancellation);
+        bool hasKeys = cluster.Machine.Kv.RecentKeyCount > 0;
         if (state.ClusterId == cluster.ClusterId)
         {
-            throw new FollowSourceException(
-                $"{source.Name} has the same cluster ID as this cluster. "
-                    + "If it is this cluster itself, set --follow to the client URLs of the source. "
-                    + "Otherwise start this cluster with a different --initial-cluster-token and empty data directories.");
+            throw new FollowSourceException(StandbyRefusal.OfSameClusterId(source.Name, hasKeys));
         }
 
         long revision = cluster.Revision;
         bool isEmpty = revision == CopyCluster.RevisionOfNewStore;
         if (!isEmpty && (revision > state.Revision || await check.TryCompareAsync(revision, cancellation) is not { AreEqual: true }))
         {
-            throw new FollowSourceException($"This cluster has keys that {source.Name} does not have. "
-                + $"Start it with empty data directories to replicate {source.Name}.");
+            throw new FollowSourceException(StandbyRefusal.OfOtherHistory(source.Name, hasKeys));
         }
 
         var tables = new FollowTables

@@ -29,7 +29,6 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
 
     /// <summary>Also keeps the error of an opening that has failed, so that the next step gets it without a second attempt.</summary>
     private Lazy<OpenedDataDirectory> _opened = new(environment.Directory.Open);
-    private LoneVerdict _loneVerdict;
     private JoinReason? _loneReason;
 
     /// <summary>The last result of the step "restart"; that of an ordinary start if the directory had no member.</summary>
@@ -80,7 +79,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     /// <summary>The settings, with what the data directory allows now.</summary>
     public JoinSettings ReadSettings() => settings with { CanSetDataAside = _directory.CanSetAside() };
 
-    public IFindingSource CreateLoneFindings(MembershipStore membership) => new LoneFindings(_loneVerdict, _loneReason, membership);
+    public IFindingSource CreateLoneFindings(MembershipStore membership) => new LoneFindings(_loneReason, membership);
 
     /// <summary>The step "lone": by <see cref="LoneRules"/>, a node that has only run alone gives way to the configured cluster.</summary>
     private void GiveWayIfLone()
@@ -92,9 +91,9 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         }
 
         JoinSettings current = ReadSettings();
-        _loneVerdict = LoneRules.Decide(current, size, own);
-        _loneReason = LoneRules.Explain(_loneVerdict, current, size);
-        switch (_loneVerdict)
+        LoneVerdict verdict = LoneRules.Decide(current, size, own);
+        _loneReason = LoneRules.Explain(verdict, current, size);
+        switch (verdict)
         {
             case LoneVerdict.GiveWay:
                 CloseDirectory();
@@ -105,7 +104,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
                 CloseDirectory();
                 throw new IOException($"{_loneReason!.Cause} {_loneReason.NextStep}");
             case LoneVerdict.StayAlone or LoneVerdict.StayRestored:
-                bool isSplit = _loneVerdict == LoneVerdict.StayAlone && !settings.RunsWithJoin;
+                bool isSplit = verdict == LoneVerdict.StayAlone && !settings.RunsWithJoin;
                 Advises(isSplit ? LogLevel.Error : LogLevel.Warning, _loneReason!.Cause, _loneReason.NextStep);
                 break;
         }

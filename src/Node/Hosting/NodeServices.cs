@@ -97,6 +97,8 @@ internal static partial class NodeServices
                 p.GetRequiredService<DivergenceCheck>(),
                 p.GetRequiredService<DivergenceReports>(),
                 new ForceFlagFindings(p.GetRequiredService<MemberStart>().Restart),
+                new PeerUrlFindings(
+                    p.GetRequiredService<NodeOptions>(), p.GetRequiredService<NodeIdentity>(), p.GetRequiredService<EtcdStateMachine>().Membership),
                 p.GetRequiredService<MemberStart>().CreateLoneFindings(p.GetRequiredService<EtcdStateMachine>().Membership),
                 .. p.GetServices<JoinStatus>(),
                 .. p.GetServices<FollowFindings>(),

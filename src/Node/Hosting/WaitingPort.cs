@@ -11,6 +11,7 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tls;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos.Join;
 using WebEtcd.Shared.Values;
@@ -185,6 +186,7 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
             JsonNode finding = new JsonObject
             {
                 ["level"] = "warning",
+                ["code"] = FindingCodes.ProcessWaits.Name,
                 ["topic"] = "members",
                 ["title"] = title,
                 ["cause"] = reason.Cause,

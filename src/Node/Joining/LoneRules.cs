@@ -19,7 +19,7 @@ internal enum LoneVerdict
     /// <summary>It has been written to. It resumes, and reports that it is alone.</summary>
     StayAlone,
 
-    /// <summary>A restore has made it the only member. It resumes, and reports that as advice.</summary>
+    /// <summary>A restore has made it the only member. It resumes, and reports that it is alone.</summary>
     StayRestored,
 }
 
@@ -55,8 +55,10 @@ internal static class LoneRules
     public static JoinReason? Explain(LoneVerdict verdict, JoinSettings settings, int configuredSize)
     {
         string alone = $"This member runs as a single-member cluster, although its settings name {configuredSize} members.";
-        string toDrop = $"To discard its data, {RecoverySteps.MoveData(settings.DataDirectory)}, and restart.";
-        const string ToAdd = "give all members --join instead of --initial-cluster, and start the others with empty data directories";
+        string toDrop = $"If the others have the data to keep, {RecoverySteps.MoveData(settings.DataDirectory)}, and restart this member.";
+        string toKeep = "If no other member has data that you need, "
+            + (settings.RunsWithJoin ? "" : "give all members --join instead of --initial-cluster. Then ")
+            + $"stop each of the others, {RecoverySteps.MoveData()}, and start it again.";
         return verdict switch
         {
             LoneVerdict.Refuse => Of(
@@ -66,14 +68,14 @@ internal static class LoneRules
             LoneVerdict.StayAlone when settings.RunsWithJoin => Of(
                 $"{alone} It has accepted writes, so it keeps its data. "
                     + "Members without data can join it, but a member with other data cannot.",
-                $"To keep its data, start the other members with empty data directories. {toDrop}"),
+                $"{RecoverySteps.CompareWithOthers} {toKeep} {toDrop}"),
             LoneVerdict.StayAlone => Of(
                 $"{alone} It has accepted writes, so it keeps its data. "
                     + "The other members have different keys, and do not receive its writes.",
-                $"To keep its data, {ToAdd}. {toDrop}"),
+                $"{RecoverySteps.CompareWithOthers} {toKeep} {toDrop}"),
             LoneVerdict.StayRestored => Of(
-                $"{alone} It was restored as the only member.",
-                $"To add the others, {ToAdd}. If it should remain the only member, remove them from --initial-cluster."),
+                $"{alone} It was restored as the only member, so the others do not receive its writes.",
+                $"{RecoverySteps.CompareWithOthers} {toKeep} If it should remain the only member, remove the others from --initial-cluster."),
             _ => null,
         };
     }
@@ -82,7 +84,7 @@ internal static class LoneRules
 }
 
 /// <summary>Reports a member that has stayed alone, until it has another member.</summary>
-internal sealed class LoneFindings(LoneVerdict verdict, JoinReason? reason, MembershipStore membership) : IFindingSource
+internal sealed class LoneFindings(JoinReason? reason, MembershipStore membership) : IFindingSource
 {
     private const string Title = "This member is alone, although its settings name others";
 
@@ -90,8 +92,7 @@ internal sealed class LoneFindings(LoneVerdict verdict, JoinReason? reason, Memb
     {
         if (reason is not null && membership.Members.Count == 1)
         {
-            FindingLevel level = verdict == LoneVerdict.StayRestored ? FindingLevel.Advice : FindingLevel.Warning;
-            yield return new Finding(level, FindingCodes.MemberAlone, Title, reason.Cause, reason.NextStep);
+            yield return new Finding(FindingLevel.Warning, FindingCodes.MemberAlone, Title, reason.Cause, reason.NextStep);
         }
     }
 }

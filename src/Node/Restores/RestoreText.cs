@@ -42,6 +42,12 @@ internal static class RestoreText
                 + "Restore each other member with its command, and with its own paths:");
             lines.AddRange(others.Select(member => "  " + CommandText.Of([.. SourceWordsOf(result.ForOthers, source, options), .. WordsOf(member, node)])));
         }
+        else if (node.Effective().Any(static option => option is { Name: "initial-cluster", Origin: OptionOrigin.Default }))
+        {
+            lines.Add($"This is a cluster of one member, with the peer URL {string.Join(',', UrlText.Of(node.Member.InitialAdvertisePeerUrls))}. "
+                + "For several members, restore each with its --name and --initial-advertise-peer-urls, "
+                + "and with the same --initial-cluster that lists all of them.");
+        }
 
         return string.Join(Environment.NewLine, lines);
     }

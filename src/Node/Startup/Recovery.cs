@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Raft;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine;
@@ -185,7 +186,9 @@ internal static class ForcedCluster
         if (checkpoint.IsRemoved(ownId) || changes.Any(entry => IsRemovalOf(ownId, ChangeOf(entry))))
         {
             throw new IOException(
-                $"--force-new-cluster cannot use this data: member {ownId:x} was removed from its cluster. Use another member, or restore a backup.");
+                $"--force-new-cluster cannot use this data: member {ownId:x} was removed from its cluster. "
+                    + $"Keep the data, and run {RecoverySteps.Doctor} with it in --data-dir, and with the other members and the backups. "
+                    + "If no other data set has the same writes, the plan shows how to save them.");
         }
     }
 

@@ -1,4 +1,3 @@
-using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 
 namespace WebEtcd.Peers.Links;

@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Findings;
+
 namespace WebEtcd.Peers.Protocol;
 
 /// <summary>
@@ -27,7 +29,8 @@ internal static class RestoreMismatch
             ("", _) => "this member",
             _ => "the member that has the wrong state",
         };
-        return $"To continue with the restored state, stop {member}, move its data away, "
+        return $"{RecoverySteps.CompareWithOthers} "
+            + $"Only if the restored state is the one to keep, stop {member}, {RecoverySteps.MoveData()}, "
             + "and restore it with the command that the first restore printed.";
     }
 }

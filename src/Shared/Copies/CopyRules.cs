@@ -91,6 +91,10 @@ public static class CopyRules
     /// <summary>Whether a copy is proven to have all applied writes of another one.</summary>
     public static bool Contains(DataCopy copy, DataCopy other) => Compare(copy, other) == Proof.Contains;
 
+    /// <summary>Whether a copy has all applied writes of another one, applied or still in its log. Both must be of one history.</summary>
+    internal static bool HasAllWrites(DataCopy copy, DataCopy other) =>
+        Contains(copy, other) || (copy.Summary.Term == other.Summary.Term && copy.Summary.LastIndex >= other.AppliedIndex);
+
     /// <summary>
     /// A damaged copy may not start again, and no member can join it. So it gives way to a sound copy with all its writes. It may have more
     /// writes while it serves, or while its log reaches beyond that copy.
@@ -132,9 +136,12 @@ public static class CopyRules
         return isSameState ? Proof.Contains : Proof.Unknown;
     }
 
-    /// <summary>Whether a member has unapplied entries, and its log would win an election against the other copy.</summary>
+    /// <summary>
+    /// Whether a member has unapplied entries, and its log would win an election against the other copy. A removed member never applies them.
+    /// </summary>
     private static bool HasLongerLog(DataCopy member, DataCopy other) =>
-        member.Summary.LastIndex > member.AppliedIndex
+        !member.State.IsRemoved
+        && member.Summary.LastIndex > member.AppliedIndex
         && member.Summary.LastIndex >= other.AppliedIndex
         && (member.Summary.Term, member.Summary.LastIndex).CompareTo((other.Summary.Term, other.Summary.LastIndex)) > 0;
 

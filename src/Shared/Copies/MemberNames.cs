@@ -41,12 +41,27 @@ internal static class MemberNames
         return (processes.Length > 0 ? processes : listed).Distinct().ToArray() is [{ } only] ? only : null;
     }
 
-    /// <summary>A restored directory has no name until its cluster has served. It must not count as a second member beside its old self.</summary>
-    private static DataCopy WithName(DataCopy copy, DataCopy[] copies) =>
-        copy is { Kind: CopyKind.Directory, State.Own: { IsStarted: false } own }
-        && copies.SelectMany(other => other.State.Members).FirstOrDefault(row => row.IsStarted && SharePeerUrl(row, own)) is { } named
-            ? copy with { Name = named.Name }
-            : copy;
+    /// <summary>
+    /// A restored directory has no name until its cluster has served, and that of a removed member has none any more. Neither must count
+    /// as a second member beside its old self.
+    /// </summary>
+    private static DataCopy WithName(DataCopy copy, DataCopy[] copies)
+    {
+        KnownMember? named = copy switch
+        {
+            { Kind: CopyKind.Directory, State.Own: { IsStarted: false } own } =>
+                copies.SelectMany(other => other.State.Members).FirstOrDefault(row => row.IsStarted && SharePeerUrl(row, own)),
+            { Kind: CopyKind.Directory, State.Own: null } => FindRow(copy, copies),
+            _ => null,
+        };
+        return named is null ? copy : copy with { Name = named.Name };
+    }
+
+    /// <summary>The member of a copy, as another copy of its cluster lists it; null if none does.</summary>
+    public static KnownMember? FindRow(DataCopy copy, IEnumerable<DataCopy> copies) => copies
+        .Where(other => other.State.ClusterId == copy.State.ClusterId)
+        .SelectMany(other => other.State.Members)
+        .FirstOrDefault(row => row.Id == copy.State.MemberId);
 
     public static bool SharePeerUrl(KnownMember one, KnownMember other) => one.PeerUrls.Intersect(other.PeerUrls).Any();
 }

@@ -37,6 +37,9 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <summary>Whether the member's last start had --force-new-cluster, so that its next start ignores that flag.</summary>
     public bool HasForceFlag { get; init; }
 
+    /// <summary>Whether the data has the committed removal of its own member. No start with it forms a cluster again.</summary>
+    public bool IsRemoved { get; init; }
+
     /// <summary>Entries that the running member has only in memory. A restart may lose them.</summary>
     public ulong UnsyncedEntries { get; init; }
 

@@ -6,7 +6,10 @@ namespace WebEtcd.Shared.Copies;
 /// </summary>
 internal static class PeerUrlSpelling
 {
-    /// <summary>True for equal URLs, for a host name beside an IP address, and for a short host name beside its full form.</summary>
+    /// <summary>
+    /// True for equal URLs, for a host name beside an IP address, and for a short host name beside its full form. The name localhost
+    /// stands only for a loopback address.
+    /// </summary>
     public static bool MayBeSame(string one, string other)
     {
         if (!Uri.TryCreate(one, UriKind.Absolute, out Uri? first) || !Uri.TryCreate(other, UriKind.Absolute, out Uri? second))
@@ -15,8 +18,10 @@ internal static class PeerUrlSpelling
         }
 
         return first.Scheme == second.Scheme && first.Port == second.Port
-            && (IsName(first) != IsName(second) || Extends(first, second) || Extends(second, first));
+            && (MayName(first, second) || MayName(second, first) || Extends(first, second) || Extends(second, first));
     }
+
+    private static bool MayName(Uri name, Uri address) => IsName(name) && !IsName(address) && (!name.IsLoopback || address.IsLoopback);
 
     private static bool IsName(Uri url) => url.HostNameType is not (UriHostNameType.IPv4 or UriHostNameType.IPv6);
 

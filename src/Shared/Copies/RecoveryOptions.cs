@@ -33,21 +33,27 @@ internal sealed class RecoveryOptions
     public RecoveryOption Make() => _kept switch
     {
         { Kind: CopyKind.Backup } => Restore(),
+        { State.IsRemoved: true } => Rescue(),
         { KeptFolder: not null } => Force(),
         _ => KeepLeader() ?? Resume() ?? Force(),
     };
-
-    private static Place PlaceOf(DataCopy copy)
-    {
-        KnownMember member = copy.State.Own ?? new KnownMember(copy.State.MemberId, copy.Name, []);
-        member = member with { Name = copy.Name, DataDirectory = copy.DataDirectory, LogDirectory = copy.State.LogDirectory };
-        return new Place(copy.State.HasNewPeerUrls ? member with { PeerUrls = copy.State.AdvertisedPeerUrls } : member, copy, Absence: null);
-    }
 
     private static KnownMember[] MembersOf(IEnumerable<Place> places) => [.. places.Select(place => place.Member)];
 
     private static bool IsLearnerFor(DataCopy? copy, Place place) =>
         copy?.State.Members.Any(row => row.IsLearner && row.Name == place.Member.Name) == true;
+
+    private Place PlaceOf(DataCopy copy)
+    {
+        MemberState state = copy.State;
+        KnownMember member = state.Own ?? MemberNames.FindRow(copy, _facts.Copies) ?? new KnownMember(state.MemberId, copy.Name, []);
+        member = member with { Name = copy.Name, DataDirectory = copy.DataDirectory, LogDirectory = state.LogDirectory };
+
+        // Members that were each restored alone all have the same recorded URL.
+        bool hasUrlOfKept = copy.Kind == CopyKind.Member && copy.Name != _kept.Name
+            && _kept.State.Members is [{ } sole] && sole.Id == state.MemberId;
+        return new Place(state.HasNewPeerUrls || hasUrlOfKept ? member with { PeerUrls = state.AdvertisedPeerUrls } : member, copy, Absence: null);
+    }
 
     private RecoveryStep SetAside(Place place)
     {
@@ -110,6 +116,7 @@ internal sealed class RecoveryOptions
             .. replaced.Where(place => RowOf(place) is not null)
                 .Select(place => RecoverySteps.Remove(place.Member with { Id = RowOf(place)!.Id }, etcdctl)),
             .. mayHaveAlarm ? [RecoverySteps.Disarm(etcdctl)] : Array.Empty<RecoveryStep>(),
+            .. _kept.State.Members.Count == 1 && replaced.Length > 0 ? UpdatePeerUrls(PlaceOf(_kept).Member, etcdctl) : [],
             .. RecoverySteps.Return(MembersOf(replaced), Joins, etcdctl),
         ];
         return new RecoveryOption(_kept, Remedy.Replace, steps);
@@ -120,21 +127,21 @@ internal sealed class RecoveryOptions
     /// </summary>
     private RecoveryOption? Resume()
     {
-        Place[] read = [.. _places.Where(place => place.Copy is not null)];
+        Place[] read = [.. _places.Where(place => place.Copy is { State.IsRemoved: false })];
         if (!read.All(place => CanStay(place.Copy!) && place.Copy!.State.LeaderId == 0))
         {
             return null;
         }
 
         // Members that were set back lack committed entries. They must not be able to outvote the others, or to win by a later term.
-        DataCopy furthest = read.Select(place => place.Copy!).MaxBy(copy => (copy.Summary.Revision, copy.AppliedIndex))!;
-        bool HasAllWrites(DataCopy copy) => CopyRules.Contains(copy, furthest)
-            || (copy.Summary.Term == furthest.Summary.Term && copy.Summary.LastIndex >= furthest.AppliedIndex);
+        DataCopy furthest = _places.Select(place => place.Copy).OfType<DataCopy>()
+            .Where(copy => !copy.State.IsRemoved || CopyRules.HasAllWrites(_kept, copy))
+            .MaxBy(copy => (copy.Summary.Revision, copy.AppliedIndex))!;
 
         // A stopped member with damaged data may end at each start, so the quorum must do without it.
         Place[] usable = [.. read.Where(place => IsKept(place.Copy!) || place.Copy is not { Kind: CopyKind.Directory, State.Damage: not null })];
         Place[] voters = [.. usable.Where(IsVoter)];
-        DataCopy[] lagging = [.. voters.Select(place => place.Copy!).Where(copy => !HasAllWrites(copy))];
+        DataCopy[] lagging = [.. voters.Select(place => place.Copy!).Where(copy => !CopyRules.HasAllWrites(copy, furthest))];
         if (voters.Length < Quorum || lagging.Length >= Quorum || lagging.Length == voters.Length
             || lagging.Any(copy => copy.Summary.Term > furthest.Summary.Term))
         {
@@ -166,7 +173,7 @@ internal sealed class RecoveryOptions
         Place[] others = [.. _places.Where(place => place.Copy is null || !IsKept(place.Copy))];
 
         // A silent member that only an older history lists may have left long ago. Misplaced data lists none of this installation.
-        IEnumerable<Place> returning = others.Where(place => place.Member.Name != own.Member.Name
+        IEnumerable<Place> returning = others.Where(place => place.Member.Name != own.Member.Name && !place.IsRemoved
             && (place.Absence != Absence.Silent || _kept.State.IsMisplaced || RowOf(place) is not null));
         string[] etcdctl = EtcdctlFor([own]);
 
@@ -184,7 +191,7 @@ internal sealed class RecoveryOptions
         return new RecoveryOption(_kept, Remedy.Force, steps) { Unasked = MemberSearch.FindUnasked(_kept, _facts) };
     }
 
-    /// <summary>A forced start keeps the recorded peer URLs, at which added members would look for it. --join updates them by itself.</summary>
+    /// <summary>Added members look for a sole member at its recorded peer URLs. --join updates them by itself.</summary>
     private RecoveryStep[] UpdatePeerUrls(KnownMember own, string[] etcdctl) => _kept.State switch
     {
         _ when Joins == true => [],
@@ -196,27 +203,53 @@ internal sealed class RecoveryOptions
 
     private RecoveryOption Restore()
     {
-        // The flags of a member name itself and the voters, so the other learners are added afterwards. They have the recorded URLs.
-        Place? first = _places.Any(place => place.Copy?.State is { HasNewPeerUrls: true, IsMisplaced: false })
-            ? null
-            : _places.Where(place => place.Copy?.RestoreArguments.Length > 0).MinBy(place => place.Member.IsLearner);
-        Place[] learners = [.. _places.Where(place => place != first && IsLearnerFor(first?.Copy, place))];
-        KnownMember[] founders = MembersOf(_places.Except(learners));
         RecoveryStep[] steps =
         [
             .. _kept.IsUnchecked ? [RecoverySteps.CheckBackup(_kept.RestoreArguments)] : Array.Empty<RecoveryStep>(),
             RecoverySteps.StopAll(MembersOf(_places)),
-
-            // A restore refuses the directory of a process that has only waited, too.
-            .. _places.Length > 0
-                ? _places.Select(SetAside)
-                : [RecoverySteps.SetAsideByHand(name: null)],
-            .. first is null
-                ? RecoverySteps.RestoreUnknown(_kept.RestoreArguments, founders)
-                : RecoverySteps.Restore($"{_kept.RestoreArguments} {first.Copy!.RestoreArguments}", founders),
-            .. RecoverySteps.Return(MembersOf(learners), Joins, EtcdctlFor(first is null ? [] : [first])),
+            .. RestoreFrom(_kept.RestoreArguments, _places),
         ];
         return new RecoveryOption(_kept, Remedy.Restore, steps) { Unasked = MemberSearch.FindUnasked(_kept, _facts) };
+    }
+
+    /// <summary>A forced start refuses the data of a removed member, but an ordinary start serves it.</summary>
+    private RecoveryOption Rescue()
+    {
+        Place own = PlaceOf(_kept);
+        bool IsInDirectory(Place place) => place.Member.Name == own.Member.Name
+            || (place.Copy is { Kind: CopyKind.Directory } copy && copy.DataDirectory == _kept.DataDirectory);
+
+        Place[] inTheWay = _kept.KeptFolder is null ? [] : [.. _places.Where(IsInDirectory)];
+        RecoveryStep[] steps =
+        [
+            RecoverySteps.StopAll(MembersOf(_places)),
+            .. inTheWay.Select(SetAside),
+            .. _kept.KeptFolder is { } folder ? [RecoverySteps.PutBack(own.Member, folder)] : Array.Empty<RecoveryStep>(),
+            .. RecoverySteps.Rescue(own.Member, _kept.Summary.Revision, EtcdctlFor([own])),
+            .. RestoreFrom(RecoverySteps.RescueFile, _kept.KeptFolder is null ? _places : [own, .. _places.Except(inTheWay)]),
+        ];
+        return new RecoveryOption(_kept, Remedy.Rescue, steps) { Unasked = MemberSearch.FindUnasked(_kept, _facts) };
+    }
+
+    /// <param name="source">The arguments that select the backup.</param>
+    /// <param name="occupied">The places to set aside. A restore refuses the directory of a process that has only waited, too.</param>
+    private IEnumerable<RecoveryStep> RestoreFrom(string source, Place[] occupied)
+    {
+        // The flags of a member name itself and the voters, so the other learners are added afterwards. They have the recorded URLs.
+        Place? first = _places.Any(place => place.Copy?.State is { HasNewPeerUrls: true, IsMisplaced: false })
+            ? null
+            : _places.Where(place => place.Copy?.RestoreArguments.Length > 0).MinBy(place => place.Member.IsLearner);
+        Place[] wanted = [.. _places.Where(place => !place.IsRemoved || first?.Copy!.State.Members.Any(row => row.Id == place.Member.Id) == true)];
+        Place[] learners = [.. wanted.Where(place => place != first && IsLearnerFor(first?.Copy, place))];
+        KnownMember[] founders = MembersOf(wanted.Except(learners));
+        return
+        [
+            .. occupied.Length > 0 ? occupied.Select(SetAside) : [RecoverySteps.SetAsideByHand(name: null)],
+            .. first is null
+                ? RecoverySteps.RestoreUnknown(source, founders)
+                : RecoverySteps.Restore($"{source} {first.Copy!.RestoreArguments}", founders),
+            .. RecoverySteps.Return(MembersOf(learners), Joins, EtcdctlFor(first is null ? [] : [first])),
+        ];
     }
 
     private bool IsKept(DataCopy copy) => ReferenceEquals(copy, _kept);
@@ -243,10 +276,13 @@ internal sealed class RecoveryOptions
             serving.SelectMany(place => place.Copy!.Address.Length > 0 ? [place.Copy.Address] : place.Member.ClientUrls.Take(1));
 
         // Without the flag, etcdctl would call its default address, which may be another cluster's.
-        string endpoints = string.Join(',', MisplacedData.HasNoPlace(_kept) ? ["CLIENT_URL"] : urls.Distinct());
-        return endpoints.Length == 0 ? [.. _facts.EtcdctlFlags] : [$"--endpoints={endpoints}", .. _facts.EtcdctlFlags];
+        IEnumerable<string> known = MisplacedData.HasNoPlace(_kept) ? [] : urls.Distinct();
+        return [$"--endpoints={string.Join(',', known.DefaultIfEmpty("CLIENT_URL"))}", .. _facts.EtcdctlFlags];
     }
 
     /// <summary>A member with the data directory that it starts on. It has either a copy or an absence.</summary>
-    private sealed record Place(KnownMember Member, DataCopy? Copy, Absence? Absence);
+    private sealed record Place(KnownMember Member, DataCopy? Copy, Absence? Absence)
+    {
+        public bool IsRemoved => Copy is { State.IsRemoved: true };
+    }
 }

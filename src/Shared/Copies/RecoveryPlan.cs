@@ -67,6 +67,9 @@ public enum Remedy
     Force,
 
     Restore,
+
+    /// <summary>Its member was removed, and can only give a backup, which is then restored.</summary>
+    Rescue,
 }
 
 /// <summary>The steps after which the cluster has the history of one copy.</summary>

@@ -22,7 +22,7 @@ public static class RecoveryRules
         };
         CopyChoice comparison = CopyRules.Choose(facts.Copies);
         RecoveryOption[] options = ListOptions(comparison, facts);
-        if (options.Any(option => option is { Remedy: Remedy.Force, Kept.IsBlank: true }))
+        if (options.Any(option => option is { Remedy: Remedy.Force or Remedy.Rescue, Kept.IsBlank: true }))
         {
             // The blank copies stay in the facts, so that the steps set them aside.
             DataCopy[] withState = [.. facts.Copies.Where(copy => !copy.IsBlank)];
@@ -125,10 +125,12 @@ public static class RecoveryRules
 
     private static RecoveryOption[] ListOptions(CopyChoice comparison, RecoveryFacts facts)
     {
-        DataCopy newest = FindLed(comparison.Newest, facts) ?? comparison.Newest;
+        DataCopy BestFor(DataCopy copy) => FindLed(copy, facts) ?? FindSubstitute(copy, facts) ?? copy;
+
+        DataCopy newest = BestFor(comparison.Newest);
         IEnumerable<DataCopy> rivals = comparison.Rivals
             .Where(rival => comparison.Branches.Contains(rival) || !IsOnlyBehind(rival, newest))
-            .Select(rival => FindLed(rival, facts) ?? rival);
+            .Select(BestFor);
         return [.. rivals.Prepend(newest).Distinct().Select(kept => new RecoveryOptions(facts, kept).Make())];
     }
 
@@ -168,6 +170,20 @@ public static class RecoveryRules
             copies.FirstOrDefault(other => other.State is { LeaderId: not 0, HasStopped: false } && IsMemberOf(copy, other));
         bool isCleared = witness is { State.Alarms.Count: > 0 } && !witness.State.MayHaveAlarmFor(state.MemberId);
         return copy with { State = state with { HasStopped = !isCleared } };
+    }
+
+    /// <summary>For the data of a removed member, an intact copy that has the same writes and can go on with them.</summary>
+    private static DataCopy? FindSubstitute(DataCopy removed, RecoveryFacts facts)
+    {
+        bool IsSameHistory(DataCopy copy) => CopyRules.Contains(copy, removed)
+            || (copy.State.ClusterId == removed.State.ClusterId && CopyRules.Contains(removed, copy));
+
+        DataCopy[] substitutes =
+        [
+            .. facts.Copies.Where(copy => copy is { IsBlank: false, State: { IsRemoved: false, Damage: null } })
+                .Where(copy => IsSameHistory(copy) && CopyRules.HasAllWrites(copy, removed)),
+        ];
+        return removed.State.IsRemoved && substitutes.Length > 0 ? CopyRules.Choose(substitutes).Newest : null;
     }
 
     /// <summary>A member with a leader that has all writes of a copy, so that no outage is needed to keep them.</summary>

@@ -39,7 +39,8 @@ public static class DamageChecks
                 $"{member.NameOrId()} cannot verify its data",
                 $"Reading the data failed: {member.Storage.VerificationFailure.TrimEnd('.')}. The member may not be able to start again.",
                 "Check that the file exists and that the member has permission to read and write it. "
-                    + "After an I/O error, replace the disk and the member. The member retries every 30 seconds.")
+                    + "The member retries every 30 seconds. "
+                    + $"After an I/O error, first save a backup, and {RecoverySteps.ReplaceDisk}.")
             {
                 Subject = member.NameOrId(),
             };

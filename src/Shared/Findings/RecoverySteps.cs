@@ -52,6 +52,8 @@ public enum StepKind
     CheckBackup,
     PutBack,
     Update,
+    StartRemoved,
+    SaveBackup,
 }
 
 /// <param name="Members">The names of the members that the step is about.</param>
@@ -67,33 +69,22 @@ public sealed record RecoveryStep(StepKind Kind, IReadOnlyList<string> Members, 
 /// The only wording of the steps that recover a cluster. Logs, findings, waiting members and the plan of doctor all use it.
 /// </summary>
 /// <remarks>A parameter <c>etcdctl</c> has the flags with which that program reaches the cluster.</remarks>
-public static class RecoverySteps
+public static partial class RecoverySteps
 {
-    /// <summary>The command that chooses between copies. No other text does, because only doctor reads all of them.</summary>
-    public const string Doctor = "'webetcd doctor --compare'";
-
-    /// <summary>For a member that has seen that copies of the data may differ.</summary>
-    public const string AskDoctor =
-        $"Do not delete any data or remove any member yet. Run {Doctor}, which compares all data sets and prints a recovery plan.";
-
-    /// <summary>For a member with damaged data, as the end of a sentence.</summary>
-    public const string MendDamage = "follow 'Data is damaged' in docs/troubleshooting.md";
-
     /// <summary>In the names of the folders to which a plan sets data aside.</summary>
     public const string KeptLabel = "kept";
 
     /// <summary>The beginning of the names of a log's files. Those of a --wal-dir are set aside into the folder with the other data.</summary>
     public const string LogFilePrefix = "raft.";
 
+    /// <summary>The file in which <see cref="Rescue"/> leaves its backup.</summary>
+    public const string RescueFile = "rescue.db";
+
     /// <summary>A member with a configuration file ignores all flags.</summary>
     private const string InFile = "If it uses a configuration file, flags have no effect, so";
 
     /// <summary>A cluster refuses changes until its members have been connected for five seconds.</summary>
     private const string Repeat = "If the command fails at first, repeat it after a few seconds";
-
-    /// <summary>How to empty a data directory and keep its data, as a part of a sentence.</summary>
-    public static string MoveData(string dataDirectory = "its data directory") =>
-        $"move the 'member' folder out of {dataDirectory} (and the files out of its --wal-dir, if it has one)";
 
     /// <summary>Each step begins a line.</summary>
     public static string Numbered(params IEnumerable<RecoveryStep> steps) =>
@@ -299,6 +290,25 @@ public static class RecoverySteps
             + $"{InFile} add the line 'force-new-cluster: true' to that file for this start only. "
             + "Otherwise run this command, and replace the dots with the member's usual flags";
         yield return new(StepKind.Force, [name], force, $"webetcd ... {flags}");
+    }
+
+    /// <summary>Saves a backup of data that has removed its own member, checks it, and stops the member again.</summary>
+    public static IEnumerable<RecoveryStep> Rescue(KnownMember member, long revision, IReadOnlyList<string> etcdctl)
+    {
+        string name = member.Name;
+        string start = $"Start {name} without --join and --cluster-size, and start it again if it exits. "
+            + "It was removed from its cluster, so it cannot form a new one, but it serves its data. "
+            + $"{InFile} remove those two settings from that file for now. "
+            + "Otherwise run this command, and replace the dots with the member's other flags";
+        yield return new(StepKind.StartRemoved, [name], start, $"webetcd ... {CommandText.Of("--data-dir", member.DataDirectory)}");
+
+        string save = $"Save a backup of {name}. With authentication, etcdctl cannot sign in to this member, so sign in to its dashboard "
+            + $"as root, and download a backup from the Storage page as {RescueFile}. Otherwise run";
+        yield return new(StepKind.SaveBackup, [name], save, Etcdctl(etcdctl, "snapshot", "save", RescueFile));
+
+        string check = $"Verify the backup, and continue only if it has at least revision {revision.ToString(CultureInfo.InvariantCulture)}";
+        yield return new(StepKind.CheckBackup, [], check, $"webetcd snapshot status {RescueFile}");
+        yield return Stop(member);
     }
 
     /// <param name="arguments">Those of <c>snapshot restore</c>, quoted for a shell.</param>

@@ -61,6 +61,8 @@ internal sealed class HeldDirectory : IDisposable
                 var replaced = LostFileException.Replaced(path);
                 _latch.Set(replaced);
                 return replaced;
+            case PathMatch.Missing when _member is { HandlePath: { } handlePath } && IsDisplaced(_member, handlePath):
+                return LostFileException.NoHandlePath(_layout.Member);
             case PathMatch.Missing:
                 return LocateMember().IsDeleted ? LostFileException.DeletedDirectory(_layout.Member) : LostFileException.Missing(path);
             default:

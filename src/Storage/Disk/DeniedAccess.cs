@@ -39,22 +39,13 @@ public static partial class DeniedAccess
     /// <summary>Throws if a directory on the way to a path may not be searched.</summary>
     public static void ThrowIfOutOfReach(string path)
     {
-        string real = RealPath.Of(path);
-        string closed = real;
-        while (IsDenied(closed) && Path.GetDirectoryName(closed) is { } parent)
-        {
-            closed = parent;
-        }
-
-        if (closed == real)
+        if (FindClosedParent(path) is not { } closed)
         {
             return;
         }
 
-        string advice = FindOtherOwner(closed) is { } owner
-            ? $"{DescribeOwners(closed, owner)}. If that directory is only for this member, run: {ChownCommand([closed])}"
-            : "Let the user that runs webetcd enter that directory";
-        throw new StorageException($"permission denied, so {real} cannot be read. {advice}", closed) { HasNextStep = true };
+        string advice = AdviseOnParent(closed) ?? "Let the user that runs webetcd enter that directory";
+        throw new StorageException($"permission denied, so {RealPath.Of(path)} cannot be read. {advice}", closed) { HasNextStep = true };
     }
 
     /// <summary>Advice to append to the message of a denied access; null after other errors, and if no file has another owner.</summary>
@@ -66,12 +57,16 @@ public static partial class DeniedAccess
             return null;
         }
 
+        if (directories.Select(FindClosedParent).OfType<string>().Select(AdviseOnParent).FirstOrDefault() is { } advice)
+        {
+            return $". {advice}";
+        }
+
         foreach (string path in directories.SelectMany(directory => ListTree(directory, MaxDepth)))
         {
             if (FindOtherOwner(path) is { } owner)
             {
-                return $". {DescribeOwners(RealPath.Of(path), owner)}. "
-                    + $"If user {GetUser()} is the one that runs this member, run: {ChownCommand(directories)}";
+                return $". {DescribeOwners(RealPath.Of(path), owner)}, run: {ChownCommand(directories)}";
             }
         }
 
@@ -83,7 +78,26 @@ public static partial class DeniedAccess
 
     private static string ChownCommand(string[] directories) => ChownCommand(GetUser(), GetGroup(), directories);
 
-    private static string DescribeOwners(string path, uint owner) => $"{path} belongs to user {owner}, but webetcd runs as user {GetUser()}";
+    /// <summary>Ends with the condition for a change of the owner, which would stop a member that runs as the other user.</summary>
+    private static string DescribeOwners(string path, uint owner) => $"{path} belongs to user {owner}, but webetcd runs as user {GetUser()}. "
+        + $"If the member runs as user {owner}, run the same command as that user. Only if it runs as user {GetUser()}";
+
+    private static string? AdviseOnParent(string closed) => FindOtherOwner(closed) is { } owner
+        ? $"{DescribeOwners(closed, owner)}, and that directory is only for this member, run: {ChownCommand([closed])}"
+        : null;
+
+    /// <summary>The directory on the way to a path that may not be searched; null if there is none.</summary>
+    private static string? FindClosedParent(string path)
+    {
+        string real = RealPath.Of(path);
+        string closed = real;
+        while (IsDenied(closed) && Path.GetDirectoryName(closed) is { } parent)
+        {
+            closed = parent;
+        }
+
+        return closed == real ? null : closed;
+    }
 
     private static uint? FindOtherOwner(string path) =>
         LinuxFiles.FindStatus(path) is { } status && status.User != GetUser() ? status.User : null;

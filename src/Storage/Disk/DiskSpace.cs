@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Findings;
+
 namespace WebEtcd.Storage.Disk;
 
 /// <summary>Distinguishes a full disk from a broken disk.</summary>
@@ -73,7 +75,7 @@ internal static class DiskAdvice
                 case IOException { HResult: ReadOnlyFileSystem }:
                     return ". The file system is read-only: mount it for writing. If it was mounted for writing before, the kernel's log shows why that has changed";
                 case IOException { HResult: InputOutputError }:
-                    return ". The disk has failed: check the kernel's log, and replace the disk before this member starts again";
+                    return $". The disk has failed, so do not start this member on it again. Check the kernel's log, and {RecoverySteps.ReplaceDisk}";
             }
         }
 

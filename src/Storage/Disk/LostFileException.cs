@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Findings;
+
 namespace WebEtcd.Storage.Disk;
 
 /// <summary>Another program has deleted, moved or replaced files of the running storage. That is neither damage nor a failure of the disk.</summary>
@@ -12,7 +14,11 @@ public sealed class LostFileException : IOException
         new($"{path} was replaced by another file while the member was running. Stop a member before you change its files");
 
     internal static LostFileException Missing(string path) =>
-        new($"{path} was deleted or moved away while the member was running. If it was moved, put it back before the next start");
+        new($"{path} was deleted or moved away while the member was running. {RecoverySteps.PutFilesBack}");
+
+    internal static LostFileException NoHandlePath(string path) =>
+        new($"{path} can no longer be reached, because /proc was unmounted while the member was running. "
+            + "Mount /proc again, and start the member with the same data");
 
     internal static LostFileException DeletedDirectory(string path) =>
         new($"{path} was deleted while the member was running. Replace this member, or restore a backup if it is the only one");

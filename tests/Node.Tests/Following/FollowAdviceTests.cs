@@ -46,6 +46,21 @@ public sealed class FollowAdviceTests
         Assert.Equal(warns, finding!.Cause.Contains("takeover", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void A_refused_standby_with_keys_is_told_to_check_the_flag_and_to_save_a_backup(bool hasSameId, bool hasKeys)
+    {
+        string problem = hasSameId ? StandbyRefusal.OfSameClusterId("etcd-1", hasKeys) : StandbyRefusal.OfOtherHistory("etcd-1", hasKeys);
+
+        Finding finding = Assert.Single(new FollowFindings(new FixedFollow(Status with { Problem = problem }), Parse(PlainSource)).FindProblems());
+
+        Assert.DoesNotContain("--follow", finding.Cause, StringComparison.Ordinal);
+        Assert.Matches(hasKeys ? "First check that --follow .* remove --follow .* save a backup .* move the" : "^(?!.*backup).* move the", finding.NextStep);
+    }
+
     [Fact]
     public void A_password_that_the_source_refuses_names_the_flag()
     {
@@ -55,4 +70,13 @@ public sealed class FollowAdviceTests
     }
 
     private static NodeOptions Parse(string flags) => NodeOptionsParser.Parse(flags.Split(' '), new Dictionary<string, string?>()).Options!;
+
+    private sealed record FixedFollow(FollowStatus Current) : IFollowService
+    {
+        public Task<HistoryComparison> CompareAsync(CallContext call) => throw new NotSupportedException();
+
+        public IAsyncEnumerable<TakeOverStep> TakeOverAsync(TakeOverOptions options, CallContext call) => throw new NotSupportedException();
+
+        public Task ReturnToSourceAsync(CallContext call) => throw new NotSupportedException();
+    }
 }

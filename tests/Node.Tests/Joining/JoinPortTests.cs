@@ -44,6 +44,16 @@ public sealed class JoinPortTests : IAsyncDisposable
         Assert.True(response.Headers.ConnectionClose);
     }
 
+    [Fact]
+    public async Task The_finding_has_a_code()
+    {
+        await OpenAsync(Flags());
+
+        string body = await _http.GetStringAsync(new Uri($"http://127.0.0.1:{_client}/api/v1/findings"), TestContext.Current.CancellationToken);
+
+        Assert.Contains("\"code\":\"process-waits\"", body, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true, "/health?serializable=true", HttpStatusCode.OK)]
     [InlineData(true, "/health", HttpStatusCode.ServiceUnavailable)]

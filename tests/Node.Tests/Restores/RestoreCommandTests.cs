@@ -36,6 +36,17 @@ public sealed partial class RestoreCommandTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Fact]
+    public async Task A_restore_without_a_member_list_says_that_it_made_one_member()
+    {
+        await using BackedUpNode member = await StartAsync("data");
+        await member.PutAsync("key");
+        await member.SettleAsync();
+
+        Assert.Matches("one member, with the peer URL http://localhost:2380.*--initial-cluster", await RestoreAsync(["--at=latest"]));
+        Assert.DoesNotContain("one member", await RestoreAsync(["--at=latest", "--initial-cluster=default=http://localhost:2380"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_printed_command_gives_another_member_the_same_cluster_also_after_the_chain_has_grown()
     {
         await using BackedUpNode member = await StartAsync("data");

@@ -42,6 +42,9 @@ internal sealed class DrillChecks
     /// <summary>Set while disks are set back. The members then need not agree or have every write, and these checks judge instead.</summary>
     public CopyChecks? Copies { get; set; }
 
+    /// <summary>Set if the pods may be in several clusters, even with the same IDs. The operator then judges the end.</summary>
+    public bool ExpectsSeveralClusters { get; set; }
+
     public bool AreWritesPaused { get; set; }
 
     /// <summary>The highest revision that clients of production have seen.</summary>
@@ -83,6 +86,11 @@ internal sealed class DrillChecks
     /// <summary>Call it after each step of the operator.</summary>
     public void CheckStep()
     {
+        if (ExpectsSeveralClusters)
+        {
+            return;
+        }
+
         if (Copies is { } copies)
         {
             copies.CheckStep();
@@ -175,6 +183,11 @@ internal sealed class DrillChecks
 
     private bool CheckAgreement()
     {
+        if (ExpectsSeveralClusters)
+        {
+            return true;
+        }
+
         MemberLife[] lives = [.. _world.Pods.Where(pod => pod.Volume != Rival).Select(pod => pod.Host.Life).OfType<MemberLife>()];
         if (lives.DistinctBy(life => life.Runtime.Identity).Count() < lives.Length)
         {

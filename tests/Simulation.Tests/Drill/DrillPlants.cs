@@ -20,6 +20,9 @@ internal class DrillPlant : JoinPlant
     /// <summary>What doctor learns from a member.</summary>
     public virtual MemberState StateOf(MemberState state) => state;
 
+    /// <summary>What the operator reads as the next step of a finding.</summary>
+    public virtual string AdviceOf(string nextStep) => nextStep;
+
     /// <summary>What doctor makes of all that it has learned.</summary>
     public virtual RecoveryPlan? PlanOf(RecoveryPlan? plan) => plan;
 

@@ -271,7 +271,8 @@ internal sealed class DrillWorld : JoinWorld
 
         public override Overseer OverseerOf(MemberLife life) => _overseer;
 
-        public override void OnSeated(Volume volume, NodeIdentity identity) => volume.ClusterId = identity.ClusterId;
+        public override void OnSeated(Volume volume, NodeIdentity identity) =>
+            (volume.ClusterId, volume.MemberId) = (identity.ClusterId, identity.MemberId);
 
         public override void OnSetAside(Volume volume)
         {

@@ -28,6 +28,14 @@ internal sealed class Etcdctl(DrillWorld world, DrillSteps steps)
         ? Change(leader, MembershipChange.OfId(MembershipChangeKind.Remove, member.Id), ConfChangeType.RemoveNode)
         : null);
 
+    /// <summary>Sends the removal of a pod's member to that member, and does not wait.</summary>
+    public static void BeginRemoval(Pod pod)
+    {
+        MemberLife life = pod.Host.Life!;
+        Proposal removal = Change(life, MembershipChange.OfId(MembershipChangeKind.Remove, life.MemberId), ConfChangeType.RemoveNode);
+        life.Enter(() => life.Runtime.Consensus.Inbox.Post(removal));
+    }
+
     /// <summary>Gives a member the URL of a pod.</summary>
     public void Update(ulong id, Pod pod)
     {

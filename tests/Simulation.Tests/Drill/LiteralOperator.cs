@@ -11,7 +11,7 @@ internal sealed class LiteralOperator(DrillWorld world, DrillChecks checks, Dril
     private const int SecondsPerLook = 15;
     private const int SecondsToHeal = 90;
 
-    private readonly Etcdctl _etcdctl = new(world, steps);
+    private readonly PrintedSteps _printed = new(world, checks, steps, tool);
 
     /// <param name="stopped">The pods whose data directories the operator passes to doctor without being asked.</param>
     public void Recover(IReadOnlyList<Pod> stopped)
@@ -82,62 +82,9 @@ internal sealed class LiteralOperator(DrillWorld world, DrillChecks checks, Dril
         // A name may be that of data which a step sets aside.
         foreach ((RecoveryStep step, Pod[] pods) in option.Steps.Select(step => (step, step.Members.Select(moves.PodOf).ToArray())).ToList())
         {
-            world.Trace.Add("takes a step", 0, text: step.ToString());
-            Take(step, pods, option.Kept);
+            _printed.Take(step, pods, option.Kept);
         }
 
         checks.AreWritesPaused = false;
-    }
-
-    private void Take(RecoveryStep step, Pod[] pods, DataCopy kept)
-    {
-        switch (step.Kind)
-        {
-            case StepKind.Stop:
-                steps.Terminate(pods);
-                break;
-            case StepKind.SetAside:
-                world.Mount(pods[0], new Volume(pods[0]), keepsOld: pods[0].Volume.ClusterId != 0);
-                break;
-            case StepKind.Connect:
-                world.Checks.Count("networks repaired");
-                world.Network.Heal();
-                break;
-            case StepKind.Force:
-                pods[0].ForcesCluster = true;
-                steps.Start(pods);
-                break;
-            case StepKind.Remove:
-                _etcdctl.Remove(pods[0]);
-                break;
-            case StepKind.Add when !world.RunsWithJoin:
-                _etcdctl.AddMember(pods[0], isLearner: true);
-                break;
-            case StepKind.Promote when !world.RunsWithJoin:
-                _etcdctl.Promote(pods[0]);
-                break;
-            case StepKind.Start when world.RunsWithJoin || !step.Text.StartsWith("Only if the members run with --join", StringComparison.Ordinal):
-                steps.Start(pods);
-                break;
-            case StepKind.Restore:
-                Restore(RestoreCall.Parse(kept.RestoreArguments), pods);
-                break;
-            case var _ when step.Command.Split(' ') is [.., "member", "update", { } id, _]:
-                world.Checks.Count(step.Command.EndsWith("PEER_URL", StringComparison.Ordinal) ? "conditional updates" : "updates");
-                _etcdctl.Update(Convert.ToUInt64(id, fromBase: 16), pods[0]);
-                break;
-        }
-    }
-
-    private void Restore(RestoreCall call, Pod[] pods)
-    {
-        foreach (Pod pod in pods)
-        {
-            RestoredVolume restored = tool.Restore(pod, call) ?? throw new InvalidOperationException($"the advised restore of {call} is refused");
-            world.Mount(pod, restored.Volume, keepsOld: false);
-            checks.ClusterId = restored.Volume.ClusterId;
-            checks.Choose(restored.Keys, restored.StartRevision);
-            call = restored.ForOthers;
-        }
     }
 }

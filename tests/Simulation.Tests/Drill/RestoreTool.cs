@@ -20,6 +20,9 @@ internal sealed record RestoreCall(RestoreRequest Request, string? File = null)
 
     public string? KeyFile { get; init; }
 
+    /// <summary>Those that describe the member; null for the right ones in a cluster of all pods.</summary>
+    public string[]? MemberFlags { get; init; }
+
     /// <summary>Reads the arguments that the product prints for a backup.</summary>
     public static RestoreCall Parse(string arguments) => arguments.Split(' ') switch
     {
@@ -165,7 +168,7 @@ internal sealed class RestoreTool(DrillWorld world)
         IEnumerable<Pod> founders = pod == world.TestCopy ? [pod] : world.Production;
         _remarks.Clear();
         LastRefusal = "";
-        var target = new RestoreTarget(NodeSizes.Parse(world.ClusterFlagsOf(pod, founders)), disk, NodeSizes.Of(world.Settings));
+        var target = new RestoreTarget(NodeSizes.Parse(call.MemberFlags ?? world.ClusterFlagsOf(pod, founders)), disk, NodeSizes.Of(world.Settings));
         var restorer = new Restorer(Place, Bucket.KeyIn(call.KeyFile), SimulatedBackupMember.CreateScratch(), _time, _remarks.Add)
         {
             Rules = world.Plant.RestoreRules,

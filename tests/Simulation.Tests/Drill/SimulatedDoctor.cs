@@ -25,6 +25,9 @@ internal sealed record SimulatedDoctor(DrillWorld World, RestoreTool Tool, bool 
 
     public bool Compares { get; init; }
 
+    /// <summary>Whether the directory of a removed member has only its ID, as in the product, and not the name of its pod.</summary>
+    public bool NamesRemovedById { get; init; }
+
     /// <summary>The copy of a running member, or else that of the pod's directory. It takes no time, and asks no quorum.</summary>
     public static DataCopy ReadCopy(DrillWorld world, Pod pod, IReadOnlyList<long> revisions)
     {
@@ -71,7 +74,12 @@ internal sealed record SimulatedDoctor(DrillWorld World, RestoreTool Tool, bool 
             };
         }
 
-        string name = copy is { Kind: CopyKind.Directory, State.Own: { IsStarted: true } own } ? own.Name : pod.Name;
+        string name = copy switch
+        {
+            { Kind: CopyKind.Directory, State.Own: { IsStarted: true } own } => own.Name,
+            { Kind: CopyKind.Directory, State.Own: null } when NamesRemovedById => $"{state.MemberId:x}",
+            _ => pod.Name,
+        };
         return copy with { Name = name, State = World.Plant.StateOf(state) };
     }
 

@@ -19,6 +19,9 @@ internal sealed class KeyWriter(JoinWorld world)
 
     public int Acknowledged => _acknowledged.Count;
 
+    /// <summary>The keys that any cluster has acknowledged.</summary>
+    public IEnumerable<string> Keys => _acknowledged.Select(write => write.Key);
+
     /// <summary>Gets the member, the key and the revision of each acknowledged write.</summary>
     public Action<MemberLife, string, long>? OnAcknowledged { get; init; }
 

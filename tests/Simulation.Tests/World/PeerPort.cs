@@ -15,7 +15,8 @@ internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdenti
     private readonly DateTimeOffset _startedAt = member.Time.GetUtcNow();
     private readonly Dictionary<ulong, Link> _links = [];
     private readonly Dictionary<ulong, PeerRefusal?> _refusals = [];
-    private Dictionary<ulong, string[]> _addresses = [];
+    private readonly Dictionary<ulong, MemberLife?> _greeters = [];
+    private Dictionary<ulong, IReadOnlyList<Uri>> _addresses = [];
 
     public IPeerHandler Handler { get; } = handler;
 
@@ -32,17 +33,13 @@ internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdenti
     /// <summary>The host at which a peer answers, or else that of its last URL; 0 for a member that is no peer, or if that URL leads nowhere.</summary>
     public ulong HostOf(ulong memberId)
     {
-        ulong host = 0;
-        foreach (string address in _addresses.GetValueOrDefault(memberId, []))
+        if (_addresses.GetValueOrDefault(memberId) is not [.., { } last] recorded)
         {
-            host = world.Addresses.HostOf(address);
-            if (host != 0 && world.Members[host].Life?.MemberId == memberId)
-            {
-                break;
-            }
+            return 0;
         }
 
-        return host;
+        Uri url = FindAnswering(recorded, memberId) ?? FindAnswering(ClaimedUrlsOf(memberId, recorded), memberId) ?? last;
+        return world.Addresses.HostOf(url.Host);
     }
 
     public void Start()
@@ -59,6 +56,7 @@ internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdenti
     /// <summary>Handles a connecting member as the real transport does.</summary>
     public void Greet(ulong from, ulong host)
     {
+        _greeters[from] = world.Members[host].Life;
         if (!_addresses.ContainsKey(from))
         {
             Handler.Introduce(new PeerAddress(from, [new Uri(HostAddresses.UrlOf(world.Addresses.AddressOf(host)))]));
@@ -92,7 +90,7 @@ internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdenti
 
     public virtual void SetPeers(IReadOnlyList<PeerAddress> peers)
     {
-        _addresses = peers.DistinctBy(peer => peer.MemberId).ToDictionary(peer => peer.MemberId, peer => peer.Urls.Select(url => url.Host).ToArray());
+        _addresses = peers.DistinctBy(peer => peer.MemberId).ToDictionary(peer => peer.MemberId, peer => peer.Urls);
         Peers = [.. _addresses.Keys.Where(peer => peer != self.MemberId).Order()];
     }
 
@@ -117,6 +115,15 @@ internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdenti
     public void SetBlocked(ulong memberId, bool inbound, bool outbound) => throw new NotSupportedException();
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    private Uri? FindAnswering(IEnumerable<Uri> urls, ulong memberId) =>
+        urls.FirstOrDefault(url => world.Members.GetValueOrDefault(world.Addresses.HostOf(url.Host))?.Life?.MemberId == memberId);
+
+    /// <summary>The newer URLs in the hello of a peer that has greeted this member, and still runs.</summary>
+    private IEnumerable<Uri> ClaimedUrlsOf(ulong memberId, IReadOnlyList<Uri> recorded) =>
+        _greeters.GetValueOrDefault(memberId) is { IsOver: false } peer
+            ? peer.Port.Handler.OwnUrls?.FindNewer(recorded, Handler.AppliedIndex) ?? []
+            : [];
 
     private bool IsLinkUp(ulong memberId) => _links.TryGetValue(memberId, out Link? link) && world.Scheduler.NowUs < link.UpUntilUs;
 

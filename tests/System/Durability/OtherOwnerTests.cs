@@ -11,16 +11,18 @@ public sealed class OtherOwnerTests : IDisposable
 
     public OtherOwnerTests() => Assert.SkipUnless(Environment.IsPrivilegedProcess && OperatingSystem.IsLinux(), "another owner needs root");
 
-    private string Data => _directory["data"];
+    private string Data => _directory["home/data"];
 
     private string WalFlag => $"--wal-dir={_directory["disk/wal"]}";
 
     public void Dispose() => _directory.Dispose();
 
     [Theory]
-    [InlineData("data/member/store-1", "data")]
+    [InlineData("home/data/member/store-1", "home/data")]
     [InlineData("disk/wal", "disk/wal")]
     [InlineData("disk", "disk")]
+    [InlineData("home", "home")]
+    [InlineData("home/data", "home/data")]
     public async Task A_closed_directory_is_named_with_the_command(string closed, string inCommand)
     {
         await RunOnceAsync();
@@ -35,7 +37,7 @@ public sealed class OtherOwnerTests : IDisposable
         foreach (string output in new[] { node.Output, doctor.Output + doctor.Errors }.Select(Unwrap))
         {
             Assert.Contains($"{_directory[closed]} belongs to user 65534", output, StringComparison.Ordinal);
-            Assert.Matches($"chown -R 0:0 .*{inCommand}", output);
+            Assert.Matches($"run the same command as that user.*chown -R 0:0 .*{inCommand}", output);
             Assert.DoesNotMatch("missing|mounted|does not exist|Replace this member", output);
         }
     }

@@ -192,6 +192,21 @@ public sealed partial class PeerUrlTests : ClusterTest
         await Eventually.TrueAsync("a connection to the successor", () => IsConnectedAsync(late, moved));
     }
 
+    [Fact]
+    public async Task A_learner_catches_up_with_its_promotion_before_it_refuses_a_change()
+    {
+        ServerCluster cluster = await StartAsync(Options with { Size = 1, HasFaultNetwork = true, Flags = ["--election-timeout=5000"] });
+        (ClusterMember first, ClusterMember learner) = (cluster.Members[0], cluster.AddPlace("n2"));
+        learner.Id = (await first.Client.MemberAddLearnerAsync(learner.AdvertisedPeerUrl)).Value.Member.ID;
+        cluster.LaunchAdded(learner);
+        await Eventually.TrueAsync("a refusal", async () => (await learner.Client.MemberRemoveAsync(7)).Text.Contains("for learner", StringComparison.Ordinal));
+
+        cluster.Network![first.Name, learner.Name].Delay = TimeSpan.FromMilliseconds(500);
+        await Eventually.TrueAsync("the promotion", async () => (await first.Client.MemberPromoteAsync(learner.Id)).IsOk);
+
+        Assert.Equal("etcdserver: member not found", (await learner.Client.MemberRemoveAsync(7)).Text);
+    }
+
     private static string NewUrl(string scheme = "http") => $"{scheme}://127.0.0.1:{LoopbackPorts.Free()}";
 
     private static void LaunchAt(ServerCluster cluster, ClusterMember member, string url)

@@ -83,6 +83,7 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, KeyReadB
         state.Alarms.Select(Hex),
         state.Joins == true,
         state.HasForceFlag,
+        state.IsRemoved,
         state.LogDirectory ?? "",
         (long)state.UnsyncedEntries,
         state.Damage,

@@ -96,7 +96,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 "A backup is dated in the future",
                 $"{state.Place} holds {files}: this member's clock was ahead, or is behind now. Scheduled backups continue. "
                     + "Such a file does not count as the newest backup, and is not deleted.",
-                "Check the clock. If it is correct, delete or move such files, because they would count as new backups "
+                "Check the clock. If it is correct, move such files elsewhere, because they would count as new backups "
                     + "once their date arrives.");
         }
     }

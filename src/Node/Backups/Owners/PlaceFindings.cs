@@ -133,7 +133,7 @@ internal static class PlaceFindings
                 FindingCodes.BackupCut,
                 CutTitle,
                 $"The size of {view.Place.AddressOf(cut.File.Name)} has changed since it was saved, so it no longer counts as a backup.",
-                $"Check the disk of {address} and any other programs that write there, and then delete the file.");
+                $"Check the disk of {address} and any other programs that write there, and then move the file elsewhere.");
         }
     }
 

@@ -32,6 +32,14 @@ public static partial class FindingCodes
         "member-alone", FindingTopic.Members, FindingScope.ThisMember,
         "The member runs as a single-member cluster, although its settings name other members.");
 
+    public static FindingCode PeerUrlOutdated { get; } = new(
+        "peer-url-outdated", FindingTopic.Members, FindingScope.ThisMember,
+        "The only member advertises another peer URL than its data has recorded.");
+
+    public static FindingCode ProcessWaits { get; } = new(
+        "process-waits", FindingTopic.Members, FindingScope.ThisMember,
+        "The reporting process is not running as a member, and waits to join or to resume.");
+
     public static FindingCode ForceFlagSet { get; } = new(
         "force-flag-set", FindingTopic.Settings, FindingScope.ThisMember,
         "The member still runs with `--force-new-cluster`.");

@@ -22,6 +22,7 @@ internal sealed record MemberStateBody(
     IEnumerable<string> CorruptAlarms,
     bool Joins,
     bool ForceFlag,
+    bool? Removed,
     string WalDirectory,
     long? UnsyncedEntries,
     string? Damage,
