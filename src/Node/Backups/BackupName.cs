@@ -68,6 +68,9 @@ internal static class BackupName
             : null;
     }
 
+    /// <summary>Returns the prefix in the name of a scheduled backup.</summary>
+    public static string PrefixOf(string name) => name[..(name.LastIndexOf(PlainSuffix, StringComparison.Ordinal) - TimeCharacters)];
+
     private static string ReadableOf(string member) =>
         string.Concat(member.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' ? letter : '_'));
 }

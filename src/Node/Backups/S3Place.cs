@@ -39,12 +39,12 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
         {
             ListObjectsV2Response page = await CallWithTimeoutAsync(timeout => client.ListObjectsV2Async(request, timeout), cancellation);
             files.AddRange((page.S3Objects ?? []).Where(file => file.Key.Length > Prefix.Length).Select(file => new StoredFile(file.Key[Prefix.Length..], file.Size ?? 0, file.LastModified ?? default)));
-            if (page.IsTruncated != true || string.IsNullOrEmpty(page.NextContinuationToken))
+            if (NextTokenOf(page, request.ContinuationToken) is not { } token)
             {
                 return files;
             }
 
-            request.ContinuationToken = page.NextContinuationToken;
+            request.ContinuationToken = token;
         }
     }
 
@@ -127,6 +127,27 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
         {
             // The caller reports the first error.
         }
+    }
+
+    /// <summary>Returns null for the last page.</summary>
+    /// <exception cref="IOException">The listing would be incomplete.</exception>
+    private string? NextTokenOf(ListObjectsV2Response page, string? usedToken)
+    {
+        // The library takes an empty body or a proxy's web page for an empty folder.
+        if (page is { IsTruncated: null, Name: null, KeyCount: null, S3Objects: null or [] })
+        {
+            throw new IOException($"{Address}: the answer of the store is not a listing.");
+        }
+
+        bool hasToken = !string.IsNullOrEmpty(page.NextContinuationToken);
+        if (!(page.IsTruncated ?? hasToken))
+        {
+            return null;
+        }
+
+        return hasToken && page.NextContinuationToken != usedToken
+            ? page.NextContinuationToken
+            : throw new IOException($"{Address}: the store has truncated the listing, and gives no token for the rest.");
     }
 
     private async Task<T> CallWithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellation)

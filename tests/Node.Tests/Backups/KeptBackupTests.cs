@@ -173,6 +173,61 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    public async Task The_files_of_a_missing_backup_stay_for_six_hours_of_the_monotonic_clock()
+    {
+        await using BackedUpNode member = await StartAsync("data");
+        await member.PutAsync("key");
+        await member.SettleAsync();
+        await member.TakeFullBackupAsync();
+        string changes = Path.Combine(Place, ChainStore.Folder);
+        string[] files = Directory.GetFiles(changes);
+        File.Delete(FullBackups[0]);
+
+        await member.StepAsync();
+        _time.Shift(TimeSpan.FromHours(7));
+        _time.Pass(TimeSpan.FromHours(5));
+        await member.StepAsync();
+        Assert.Empty(files.Except(Directory.GetFiles(changes)));
+
+        _time.Pass(TimeSpan.FromHours(1));
+        await member.StepAsync();
+        Assert.Equal(FullBackups.Length, Directory.GetFiles(changes, "*.base").Length);
+    }
+
+    [Fact]
+    public async Task One_listing_without_the_notes_does_not_let_a_cut_backup_displace_a_good_one()
+    {
+        bucket.Reset();
+        S3Environment.GiveKeys();
+        await using AuthNode node = await AuthNode.StartAsync(
+            PathOf("data"), ["--backup-schedule=1h", "--backup-keep=2", .. BucketFlags], services => services.AddSingleton<TimeProvider>(_time));
+        ScheduledBackups backups = node.Get<BackupJobs>().Full;
+        string good = await TakeAsync();
+        bucket.Server.Files[await TakeAsync()] = [1];
+
+        int listings = 0;
+        bucket.Server.Fault = request =>
+        {
+            bool isPruning = backups.LastSaved!.Position == backups.LastCaptured && Backups().Length == 3;
+            bool isOfNotes = request.Contains("list-type", StringComparison.Ordinal) && request.Contains(NoteStore.Folder, StringComparison.Ordinal);
+            return isPruning && isOfNotes && ++listings == 1 ? new S3Fault { Body = "<R><IsTruncated>false</IsTruncated></R>" } : null;
+        };
+        await TakeAsync();
+
+        Assert.InRange(listings, 1, int.MaxValue);
+        Assert.Contains(good, Backups());
+
+        string[] Backups() => [.. bucket.Server.Files.Keys.Where(BackupName.IsBackup)];
+
+        async Task<string> TakeAsync()
+        {
+            _time.Shift(TimeSpan.FromHours(2));
+            await backups.StepAsync(Cancellation);
+            return $"bucket/kept/{backups.LastSaved!.Name}";
+        }
+    }
+
+    [Fact]
     public async Task Files_of_an_earlier_process_promise_nothing_until_they_are_read()
     {
         BackedUpNode first = await StartInBucketAsync();

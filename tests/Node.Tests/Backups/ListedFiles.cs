@@ -23,6 +23,8 @@ internal sealed class ListedFiles
 
     public HashSet<ChainFile> UnreadEnds { get; } = [];
 
+    public Dictionary<string, BackupAbsence> Absences { get; } = [];
+
     public static BackupPosition At(int index) => new((ulong)index, index, 1000L * index);
 
     public static string NameAt(int seconds, string member = "n1") => BackupName.Of(member + "-", At(seconds).Time, isEncrypted: false);
@@ -80,6 +82,12 @@ internal sealed class ListedFiles
 
     public ChainFile AddBase(ulong chain, int at, string backup, ulong? directoryId = OwnDirectory) => AddPiece(chain, at, at, directoryId, backup: backup);
 
-    public Ownership Judge(OwnCluster? own = null) =>
-        new(new PlaceContent(Backups, _chainFiles, Notes) { ChainMarks = _marks, UnreadEnds = UnreadEnds }, own ?? Cluster);
+    public PlaceContent List() => new(Backups, _chainFiles, Notes)
+    {
+        ChainMarks = _marks,
+        UnreadEnds = UnreadEnds,
+        Absences = Absences,
+    };
+
+    public Ownership Judge(OwnCluster? own = null) => new(List(), own ?? Cluster);
 }

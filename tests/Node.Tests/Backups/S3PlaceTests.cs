@@ -101,6 +101,28 @@ public sealed class S3PlaceTests : IDisposable
         _server.PageSize = 1000;
     }
 
+    [Theory]
+    [InlineData("", "is not a listing")]
+    [InlineData("<html><body>Back soon</body></html>", "is not a listing")]
+    [InlineData("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>", "gives no token")]
+    [InlineData("<R><IsTruncated>true</IsTruncated><NextContinuationToken>same</NextContinuationToken></R>", "gives no token")]
+    public async Task An_answer_that_is_no_whole_listing_is_an_error(string body, string words)
+    {
+        _server.Fault = _ => new S3Fault { Body = body };
+        IOException error = await Assert.ThrowsAsync<IOException>(() => _place.ListAsync(default).Soon());
+        Assert.Contains(words, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<IsTruncated>false</IsTruncated>", 0)]
+    [InlineData("<Name>bucket</Name>", 0)]
+    [InlineData("<Contents><Key>some/folder/a.db</Key></Contents>", 1)]
+    public async Task A_listing_may_lack_optional_fields(string fields, int count)
+    {
+        _server.Fault = _ => new S3Fault { Body = $"<ListBucketResult>{fields}</ListBucketResult>" };
+        Assert.Equal(count, (await _place.ListAsync(default)).Count);
+    }
+
     [Fact]
     public async Task A_failed_backup_leaves_no_file()
     {

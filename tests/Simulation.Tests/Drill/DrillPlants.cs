@@ -41,6 +41,12 @@ internal sealed class PruningByName : DrillPlant
     };
 }
 
+/// <summary>Planted bug: a full backup counts as deleted as soon as one listing lacks it.</summary>
+internal sealed class TrustingOneListing : DrillPlant
+{
+    public override BackupSettings SettingsOf(BackupSettings settings) => settings with { AbsenceWait = TimeSpan.Zero };
+}
+
 /// <summary>Planted bug: the ID of a restored cluster does not depend on its state.</summary>
 internal sealed class RestoresLookAlike : DrillPlant
 {

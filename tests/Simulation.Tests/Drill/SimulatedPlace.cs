@@ -23,7 +23,13 @@ internal sealed class Bucket
     /// <summary>How much longer than other calls an upload may take.</summary>
     public int MaxUploadMs { get; set; }
 
-    public int Deletions { get; set; }
+    /// <summary>The paths that the listings of members lack.</summary>
+    public Predicate<string> IsUnlisted { get; set; } = _ => false;
+
+    /// <summary>Gets the path of each file that is about to be deleted.</summary>
+    public Action<string>? OnDeleting { get; set; }
+
+    public int Deletions { get; private set; }
 
     public bool HasEncryptedFiles { get; private set; }
 
@@ -65,6 +71,16 @@ internal sealed class Bucket
         _away.Clear();
     }
 
+    public void Delete(string path)
+    {
+        if (Files.ContainsKey(path))
+        {
+            OnDeleting?.Invoke(path);
+            Files.Remove(path);
+            Deletions++;
+        }
+    }
+
     public void Cut(string path) => Files[path] = (Files[path].Bytes[..(Files[path].Bytes.Length / 2)], Files[path].ChangedAt);
 }
 
@@ -85,6 +101,7 @@ internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<int,
         await CallAsync();
         return [.. bucket.Files
             .Where(file => file.Key.StartsWith(folder, StringComparison.Ordinal) && file.Key.IndexOf('/', folder.Length) < 0)
+            .Where(file => travel is null || !bucket.IsUnlisted(file.Key))
             .Select(file => new StoredFile(file.Key[folder.Length..], file.Value.Bytes.Length, file.Value.ChangedAt))];
     }
 
@@ -122,7 +139,10 @@ internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<int,
     public async Task DeleteAllAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         await CallAsync();
-        bucket.Deletions += names.Count(name => bucket.Files.Remove(folder + name));
+        foreach (string name in names)
+        {
+            bucket.Delete(folder + name);
+        }
     }
 
     public Task DeleteUnfinishedAsync(Predicate<string> isOwnFile, CancellationToken cancellation) => CallAsync();

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -109,6 +110,11 @@ public sealed class S3Server : IAsyncDisposable
 
         S3Fault? fault = Fault(line);
         await (fault?.Until ?? Task.CompletedTask);
+        if (fault is { Body: { } text })
+        {
+            return (200, Encoding.UTF8.GetBytes(text));
+        }
+
         if (fault is { Status: > 0 })
         {
             return S3Text.Error(fault.Status, fault.Code, fault.Message);
@@ -230,7 +236,11 @@ public sealed class S3Server : IAsyncDisposable
 /// <param name="Status">HTTP status of the error; 0 for none.</param>
 /// <param name="Code">Error code of S3.</param>
 /// <param name="Until">The answer is delayed until this task completes.</param>
-public sealed record S3Fault(int Status = 0, string Code = "", string Message = "", Task? Until = null);
+public sealed record S3Fault(int Status = 0, string Code = "", string Message = "", Task? Until = null)
+{
+    /// <summary>The body of an answer with status 200.</summary>
+    public string? Body { get; init; }
+}
 
 /// <summary>A multipart upload in progress.</summary>
 public sealed record UnfinishedFile(string Path, SortedDictionary<int, byte[]> Parts);

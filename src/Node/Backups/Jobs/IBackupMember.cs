@@ -52,6 +52,9 @@ internal sealed record BackupSettings(string MemberName, BackupPace? Schedule, b
     /// <summary>For messages: the flags that a command needs to read the place, each after a blank.</summary>
     public string CommandFlags { get; init; } = "";
 
+    /// <summary>How long the files of a missing full backup are kept. The simulation shortens it.</summary>
+    public TimeSpan AbsenceWait { get; init; } = AbsenceRules.Wait;
+
     /// <summary>Chooses the full backups to delete. The simulation replaces it to plant a bug.</summary>
     public Func<Ownership, string[], int, DateTimeOffset, IEnumerable<string>> FindOldBackups { get; init; } = PruningRules.FindOldBackups;
 }

@@ -118,18 +118,29 @@ internal sealed class MemberBackups(
     /// <param name="savedAt">The time in the name of the backup that was just saved.</param>
     public async Task PruneAsync(DateTimeOffset savedAt, CancellationToken cancellation)
     {
-        Ownership ownership = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
         string[] prefixes = surveyor.Prefixes;
-        string[] old = [.. settings.FindOldBackups(ownership, prefixes, settings.KeepCount, savedAt)];
+        Ownership first = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
+        string[] old = OldBackupsOf(first);
+
+        // One wrong listing could hide the chain or the note that makes a backup needed.
+        bool needsConfirmation = old.Length > 0 || OldNotesOf(first, old).Length > 0;
+        Ownership second = needsConfirmation ? await surveyor.SurveyAsync(hasTimeout: true, cancellation) : first;
+        old = [.. old.Intersect(OldBackupsOf(second))];
         foreach (string name in old)
         {
             await place.DeleteAsync(name, cancellation);
+            surveyor.RecordDeleted(name);
         }
 
         // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
         await place.DeleteUnfinishedAsync(
-            name => BackupName.TimeOfOwn(name, prefixes) is not null && ownership.OwnerOf(name) == Owner.Own, cancellation);
-        await surveyor.Notes.DeleteAsync([.. PruningRules.FindOldNotes(ownership, prefixes, old)], cancellation);
+            name => BackupName.TimeOfOwn(name, prefixes) is not null && second.OwnerOf(name) == Owner.Own, cancellation);
+        await surveyor.Notes.DeleteAsync([.. OldNotesOf(first, old).Intersect(OldNotesOf(second, old))], cancellation);
+
+        string[] OldBackupsOf(Ownership listing) => [.. settings.FindOldBackups(listing, prefixes, settings.KeepCount, savedAt)];
+
+        string[] OldNotesOf(Ownership listing, string[] deleted) =>
+            [.. PruningRules.FindOldNotes(listing, prefixes, deleted, settings.KeepCount, savedAt)];
     }
 }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Shared.Copies;
@@ -21,6 +22,8 @@ internal sealed partial class PlaceSurveyor(
     private readonly Lazy<string[]> _savedEarlier = new(() => [.. member.ReadSavedBackups()]);
     private readonly ConcurrentDictionary<string, bool> _savedNow = new();
     private readonly ConcurrentDictionary<ulong, ReadMark> _marks = new();
+    private readonly long _startedAt = time.GetTimestamp();
+    private MissedBackups _missed = MissedBackups.None;
     private volatile FirstListing? _first;
     private volatile Ownership? _last;
 
@@ -66,6 +69,9 @@ internal sealed partial class PlaceSurveyor(
         _savedNow[name] = true;
         LastBackup.RecordSaved(name);
     }
+
+    /// <summary>The files that depend on this backup need not wait, once a listing lacks it.</summary>
+    public void RecordDeleted(string name) => ImmutableInterlocked.Update(ref _missed, missed => missed.OnDeleted(name));
 
     /// <summary>
     /// Whether a base and its full backup exist. Null for a bucket: each request has a price there, and it cannot be unmounted.
@@ -180,8 +186,12 @@ internal sealed partial class PlaceSurveyor(
         }
 
         var backups = (await LastBackup.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        TimeSpan listedAt = time.GetElapsedTime(_startedAt);
+        ImmutableInterlocked.Update(ref _missed, missed => missed.OnSeen(backups.Keys));
         Dictionary<ulong, HistoryMark> marks = [];
         var content = new PlaceContent(backups, chainFiles, await Notes.ListAsync(cancellation)) { ChainMarks = marks };
+        ImmutableInterlocked.Update(ref _missed, missed => missed.OnListed(content, listedAt));
+        content = content with { Absences = Volatile.Read(ref _missed).Judge(listedAt, settings.AbsenceWait) };
         BackupKey? key = keyFile.Read();
         foreach (BackupChain chain in content.Chains)
         {

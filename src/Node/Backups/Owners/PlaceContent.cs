@@ -20,6 +20,13 @@ internal sealed record PlaceContent(
     /// <summary>The <see cref="BackupChain.FindLooseEnds">loose ends</see> whose reading has failed. Each may be of another timeline.</summary>
     public IReadOnlySet<ChainFile> UnreadEnds { get; init; } = new HashSet<ChainFile>();
 
+    /// <summary>What the process knows of the missing full backups from before this listing.</summary>
+    public IReadOnlyDictionary<string, BackupAbsence> Absences { get; init; } = new Dictionary<string, BackupAbsence>();
+
+    /// <summary>The full backups that a base or a note names, whether they exist or not.</summary>
+    public IEnumerable<string> NamedBackups =>
+        ChainFiles.Keys.Select(file => file.Backup).Union(Notes.Select(stored => stored.Note.Backup)).OfType<string>();
+
     /// <summary>The names of the existing full backups that a chain continues.</summary>
     public static IEnumerable<string> BackupsOf(BackupChain chain) => chain.Files.Select(file => file.Backup).OfType<string>();
 
@@ -27,10 +34,6 @@ internal sealed record PlaceContent(
     public bool IsCut(string backup) => Backups.TryGetValue(backup, out StoredFile? file)
         && Notes.Where(stored => stored.Note.Backup == backup).ToArray() is [_, ..] notes
         && notes.All(stored => stored.Note.Bytes != file.Bytes);
-
-    /// <summary>The chain as it would be without some of its files; null if none is left.</summary>
-    public BackupChain? Without(BackupChain chain, Predicate<ChainFile> isLeftOut) =>
-        ChainsOf(ChainFiles.Keys.Where(file => file.Chain == chain.Id && !isLeftOut(file)), Backups.Keys.ToHashSet()).SingleOrDefault();
 
     private static BackupChain[] ChainsOf(IEnumerable<ChainFile> files, HashSet<string> backups) =>
         [.. files.GroupBy(file => file.Chain).OrderBy(chain => chain.Key).Select(chain => new BackupChain([.. chain], backups))];

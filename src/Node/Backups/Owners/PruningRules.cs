@@ -38,7 +38,7 @@ internal static class PruningRules
         {
             if (keptCount < keepCount)
             {
-                keptCount += backup.IsCut ? 0 : 1;
+                keptCount += backup.Counts ? 1 : 0;
             }
             else if (!neededByOthers.Contains(backup.File.Name))
             {
@@ -48,27 +48,64 @@ internal static class PruningRules
     }
 
     /// <summary>The notes of a member's backups that are gone. Call it only while the member saves no backup.</summary>
-    public static IEnumerable<string> FindOldNotes(Ownership place, string[] prefixes, IEnumerable<string> deletedBackups)
+    /// <param name="deleted">The backups that the member has deleted since the listing.</param>
+    public static IEnumerable<string> FindOldNotes(
+        Ownership place, string[] prefixes, IReadOnlyList<string> deleted, int keepCount, DateTimeOffset now)
     {
-        HashSet<string> existing = [.. place.Content.Backups.Keys.Except(deletedBackups).Select(BackupName.Unpacked)];
-        return place.OwnNotes
-            .Where(stored => stored.Note.Backup is { } backup && BackupName.TimeOfOwn(backup, prefixes) is not null && !existing.Contains(backup))
-            .Select(stored => stored.Name);
+        HashSet<string> existing = [.. place.Content.Backups.Keys.Except(deleted).Select(BackupName.Unpacked)];
+        return place.OwnNotes.Where(stored => stored.Note.Backup is { } backup && IsGone(backup)).Select(stored => stored.Name);
+
+        bool IsGone(string backup) => BackupName.TimeOfOwn(backup, prefixes) is not null
+            && !existing.Contains(backup)
+            && (deleted.Contains(backup) || AbsenceRules.Judge(place, backup, keepCount, now) != BackupAbsence.InDoubt);
     }
 
-    /// <summary>The files of the cluster's chains that no restore needs. A damaged file makes no other one obsolete.</summary>
+    /// <summary>
+    /// The files of the cluster's chains that no restore needs, whether the listing is right or lacks full backups or bases.
+    /// A damaged file makes no other one obsolete.
+    /// </summary>
     /// <param name="writtenChain">The chain that the member writes.</param>
     public static IEnumerable<ChainFile> FindObsoleteFiles(
         Ownership place, ulong writtenChain, Predicate<ChainFile> isDamaged, IReadOnlyList<string> memberNames, int keepCount, DateTimeOffset now)
     {
-        return place.Content.Chains.Where(chain => MayPrune(place, chain)).SelectMany(chain =>
+        PlaceContent content = place.Content;
+        HashSet<string> listed = [.. content.Backups.Keys];
+        HashSet<string> possible =
+        [
+            .. content.NamedBackups.Where(name => listed.Contains(name) || AbsenceRules.Judge(place, name, keepCount, now) == BackupAbsence.InDoubt),
+        ];
+        return content.Chains.Where(chain => MayPrune(place, chain)).SelectMany(chain =>
         {
-            HashSet<ChainFile> withoutDamaged = place.Content.Without(chain, isDamaged) is { } intact ? [.. ObsoleteOf(intact)] : [];
-            return ObsoleteOf(chain).Where(file => withoutDamaged.Contains(file) || isDamaged(file));
+            ChainFile[] files = [.. content.ChainFiles.Keys.Where(file => file.Chain == chain.Id)];
+            return ObsoleteBesideDamage(files, listed).Intersect(ObsoleteBesideDamage([.. files, .. FindUnlistedBases(place, chain)], possible));
         });
 
-        IEnumerable<ChainFile> ObsoleteOf(BackupChain chain) =>
-            chain.FindObsolete(now, chain.Id == writtenChain ? chain.FindFirstCountingBase(memberNames, keepCount) : 0);
+        IEnumerable<ChainFile> ObsoleteBesideDamage(ChainFile[] files, HashSet<string> backups)
+        {
+            HashSet<ChainFile> withoutDamaged = [.. Obsolete(Array.FindAll(files, file => !isDamaged(file)), backups)];
+            return Obsolete(files, backups).Where(file => withoutDamaged.Contains(file) || isDamaged(file));
+        }
+
+        IEnumerable<ChainFile> Obsolete(ChainFile[] files, HashSet<string> backups)
+        {
+            BackupChain? chain = files.Length == 0 ? null : new BackupChain(files, backups);
+            return chain?.FindObsolete(now, chain.Id == writtenChain ? chain.FindFirstCountingBase(memberNames, keepCount) : 0) ?? [];
+        }
+    }
+
+    /// <summary>The bases that a listing may lack: those of the listed full backups that have none, and from which pieces lead on.</summary>
+    private static IEnumerable<ChainFile> FindUnlistedBases(Ownership place, BackupChain chain)
+    {
+        HashSet<string> withoutBase = [.. place.Content.Backups.Keys.Except(place.Content.Chains.SelectMany(PlaceContent.BackupsOf))];
+        foreach (ClusterNote note in place.OwnNotes.Select(stored => stored.Note))
+        {
+            bool isInChain = note.Index >= chain.FirstPieceStart?.Index && note.Index <= chain.Last.To.Index;
+            if (isInChain && note.Backup is { } backup && withoutBase.Contains(backup))
+            {
+                var position = new BackupPosition(note.Index, note.Revision, note.TimeMs);
+                yield return new ChainFile(chain.Id, position, position, note.MemberId, chain.Last.IsEncrypted, backup);
+            }
+        }
     }
 
     private static bool MayPrune(Ownership place, BackupChain chain) =>
@@ -77,4 +114,8 @@ internal static class PruningRules
 
 /// <param name="TakenAt">The time in its name.</param>
 /// <param name="IsCut">Whether it has another size than it was saved with.</param>
-internal sealed record NamedBackup(StoredFile File, DateTimeOffset TakenAt, Owner Owner, bool IsCut);
+internal sealed record NamedBackup(StoredFile File, DateTimeOffset TakenAt, Owner Owner, bool IsCut)
+{
+    /// <summary>Whether it counts as a good backup of this cluster.</summary>
+    public bool Counts => Owner == Owner.Own && !IsCut;
+}
