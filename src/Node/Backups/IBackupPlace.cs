@@ -14,9 +14,12 @@ internal interface IBackupPlace
     /// <summary>Lists the finished files, in any order. The list is empty if the directory does not exist yet.</summary>
     Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation);
 
-    /// <summary>Stores a file and verifies it. <see cref="ListAsync"/> never returns an incomplete file. A file that is not valid is deleted.</summary>
+    /// <summary>
+    /// Stores a file and verifies it. <see cref="ListAsync"/> never returns an incomplete file. A file that is not valid is deleted.
+    /// After any other failure a directory lacks the file too, while a bucket may have it (<see cref="ReadBack"/>).
+    /// </summary>
     /// <param name="content">The parts of the file. Each part is written before the next part is requested.</param>
-    /// <param name="check">Reads the stored file, and throws if it is not valid; null if the file is not read back.</param>
+    /// <param name="check">Reads the stored file, and throws <see cref="WrongContentException"/> if it is not valid; null for no check.</param>
     Task SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, Func<Stream, Task>? check, CancellationToken cancellation);
 
     Task<Stream> OpenAsync(string name, CancellationToken cancellation);

@@ -9,8 +9,8 @@ using Amazon.S3.Model;
 namespace WebEtcd.Node.Backups;
 
 /// <summary>
-/// A folder of a bucket. A file is uploaded under its final name, verified, and deleted if it is not valid. A temporary name, as in a directory, is not needed:
-/// a file appears only when it is complete (<see cref="S3Upload"/>). A temporary name would also cost a copy, since S3 cannot rename.
+/// A folder of a bucket. A file is uploaded under its final name, and then <see cref="ReadBack">read back</see>. It appears only when it is
+/// complete (<see cref="S3Upload"/>). A temporary name, as in a directory, would cost a copy, since S3 cannot rename.
 /// </summary>
 internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPlace
 {
@@ -52,22 +52,8 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
     {
         S3Address file = folder.Inner(name);
         using AmazonS3Client client = S3Connection.Open(settings, folder.Bucket);
-        await new S3Upload(client, new S3Calls(file), file).SendAsync(content, cancellation);
-        if (check is null)
-        {
-            return;
-        }
-
-        try
-        {
-            await using Stream stored = await OpenAsync(client, file, cancellation);
-            await check(stored);
-        }
-        catch
-        {
-            await DiscardAsync(client, file);
-            throw;
-        }
+        var upload = new S3Upload(client, new S3Calls(file), file);
+        await ReadBack.PublishAsync(this, name, () => upload.SendAsync(content, cancellation), check, cancellation);
     }
 
     public async Task<Stream> OpenAsync(string name, CancellationToken cancellation)
@@ -115,18 +101,6 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
         // Without a range, the library would compare the ETag with a checksum of the file, but not every store uses a checksum as ETag. Backups have their own checksum.
         GetObjectRequest request = new() { BucketName = file.Bucket, Key = file.Path, ByteRange = new ByteRange("bytes=0-") };
         return (await new S3Calls(file).CallAsync(client.GetObjectAsync(request, cancellation), cancellation)).ResponseStream;
-    }
-
-    private static async Task DiscardAsync(AmazonS3Client client, S3Address file)
-    {
-        try
-        {
-            await S3Versions.DeleteAsync(client, file, CleanupTimeout, mayHaveVersions: true, CancellationToken.None);
-        }
-        catch (IOException)
-        {
-            // The caller reports the first error.
-        }
     }
 
     /// <summary>Returns null for the last page.</summary>

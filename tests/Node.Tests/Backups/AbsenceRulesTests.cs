@@ -72,10 +72,33 @@ public sealed class AbsenceRulesTests
     }
 
     [Fact]
-    public void Merged_pieces_do_not_wait()
+    public void The_last_base_of_a_member_is_displaced_only_by_a_later_base()
+    {
+        _place.Backups.Remove(_newer);
+        string newest = _place.AddBackup(NoteOf(30, OwnDirectory));
+        Assert.Equal(BackupAbsence.InDoubt, AbsenceRules.Judge(_place.Judge(), _newer, keepCount: 1, Later));
+        _place.AddBase(1, 30, newest);
+        Assert.Equal(BackupAbsence.Displaced, AbsenceRules.Judge(_place.Judge(), _newer, keepCount: 1, Later));
+    }
+
+    [Fact]
+    public void The_backup_before_the_newest_is_kept_while_a_listing_shows_no_base()
+    {
+        var place = new ListedFiles();
+        place.AddBackup(NoteOf(10, OwnDirectory));
+        string previous = place.AddBackup(NoteOf(20, OwnDirectory));
+        string newest = place.AddBackup(NoteOf(30, OwnDirectory));
+        Assert.Equal(previous, PruningRules.FindLastBase(place.Judge(), ["n1-"], Later));
+        place.AddBase(1, 30, newest);
+        Assert.Equal(newest, PruningRules.FindLastBase(place.Judge(), ["n1-"], Later));
+    }
+
+    [Fact]
+    public void Merged_pieces_wait_only_for_the_check_of_the_piece_that_contains_them()
     {
         ChainFile[] small = [_place.AddPiece(1, 10, 15), _place.AddPiece(1, 15, 20)];
         Assert.Equal(small, ObsoleteFiles(_place, keepCount: 2));
+        Assert.Equal([_dependents[1]], PruningRules.FindMergedPieces(_place.List(), 1, small));
     }
 
     [Fact]

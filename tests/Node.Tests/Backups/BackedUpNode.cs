@@ -103,6 +103,9 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
         time.Shift(TimeSpan.FromSeconds(2));
         FullBackups.RequestBackup();
         await SettleAsync();
+
+        // An old backup may have waited for the new base, and its pieces wait for the next listing.
+        await SettleAsync();
     }
 
     public async Task<long> PutAsync(string key, int bytes = 10, long lease = 0)

@@ -124,10 +124,28 @@ public sealed class S3PlaceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_stays_unless_two_reads_show_wrong_content()
+    {
+        Exception wrong = new WrongContentException("wrong");
+        await SaveAsync("intact.db", [1], Throwing(wrong));
+        await Assert.ThrowsAsync<UnreadFileException>(() => SaveAsync("broken.db", [1], Throwing(new IOException())));
+        await Assert.ThrowsAsync<UnreadFileException>(() => SaveAsync("unsure.db", [1], Throwing(wrong, new IOException())));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => SaveAsync("stopped.db", [1], Throwing(new OperationCanceledException())));
+        await Assert.ThrowsAsync<WrongContentException>(() => SaveAsync("wrong.db", [1], Throwing(wrong, wrong)));
+        Assert.Equal(["broken.db", "intact.db", "stopped.db", "unsure.db"], (await _place.ListAsync(default)).Select(file => file.Name));
+
+        static Func<Stream, Task> Throwing(params Exception[] errors)
+        {
+            Queue<Exception> remaining = new(errors);
+            return _ => remaining.TryDequeue(out Exception? error) ? Task.FromException(error) : Task.CompletedTask;
+        }
+    }
+
+    [Fact]
     public async Task A_failed_backup_leaves_no_file()
     {
         byte[] content = new byte[LargeBytes];
-        await Assert.ThrowsAsync<InvalidDataException>(() => SaveAsync("a.db", content, _ => throw new InvalidDataException()));
+        await Assert.ThrowsAsync<WrongContentException>(() => SaveAsync("a.db", content, _ => throw new WrongContentException("wrong")));
         Assert.Empty(_server.Files);
 
         _server.Fault = line => line.Contains("partNumber=2", StringComparison.Ordinal) ? new S3Fault(403, "AccessDenied") : null;

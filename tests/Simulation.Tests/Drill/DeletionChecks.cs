@@ -24,6 +24,11 @@ internal sealed class DeletionChecks(DrillWorld world)
         _withoutNote.UnionWith(Backups.Where(backup => world.Bucket.IsUnlisted(backup) && IsNoteOf(path, backup)));
         BackupChain[] before = ChainsWithout(null);
         BackupChain[] after = ChainsWithout(path);
+        if (LatestOf(after) < LatestOf(before))
+        {
+            Violation ??= $"a deletion costs a moment: {path} is needed for the latest state";
+        }
+
         foreach (string backup in KeptBackups)
         {
             if (ReachOf(backup, after) < ReachOf(backup, before))
@@ -38,14 +43,17 @@ internal sealed class DeletionChecks(DrillWorld world)
         }
     }
 
-    /// <summary>Returns a file that no restore needs; null if there is none.</summary>
-    public string? FindUnpruned()
+    /// <summary>The names of the files that no restore needs.</summary>
+    public string[] FindUnpruned()
     {
         IEnumerable<ChainFile> obsolete = ChainsWithout(null).SelectMany(chain => chain.FindObsolete(DateTimeOffset.UnixEpoch));
-        return Backups.Except(KeptBackups).Except(_withoutNote).Concat(obsolete.Select(file => file.Name)).FirstOrDefault();
+        return [.. Backups.Except(KeptBackups).Except(_withoutNote), .. obsolete.Select(file => file.Name)];
     }
 
     private static bool IsNoteOf(string path, string backup) => path.StartsWith($"{NoteStore.Folder}/{backup}.", StringComparison.Ordinal);
+
+    private static ulong LatestOf(BackupChain[] chains) =>
+        chains.SelectMany(chain => chain.Periods).Select(period => period.End.Index).DefaultIfEmpty().Max();
 
     /// <summary>The last index that can be restored from a full backup; 0 if it has no base.</summary>
     private static ulong ReachOf(string backup, BackupChain[] chains) => chains.SelectMany(chain => chain.Periods)

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Consensus;
@@ -16,6 +17,10 @@ internal class DrillPlant : JoinPlant
     public virtual DivergenceRules DivergenceRules { get; } = new();
 
     public virtual BackupSettings SettingsOf(BackupSettings settings) => settings;
+
+    /// <inheritdoc cref="ReadBack.PublishAsync"/>
+    public virtual Task PublishAsync(IBackupPlace place, string name, Func<Task> upload, Func<Stream, Task>? check, CancellationToken cancellation) =>
+        ReadBack.PublishAsync(place, name, upload, check, cancellation);
 
     /// <summary>What doctor learns from a member.</summary>
     public virtual MemberState StateOf(MemberState state) => state;
@@ -45,6 +50,24 @@ internal sealed class PruningByName : DrillPlant
 internal sealed class TrustingOneListing : DrillPlant
 {
     public override BackupSettings SettingsOf(BackupSettings settings) => settings with { AbsenceWait = TimeSpan.Zero };
+}
+
+/// <summary>Planted bug: a file that cannot be read back is deleted.</summary>
+internal sealed class DeletingUnreadFiles : DrillPlant
+{
+    public override async Task PublishAsync(
+        IBackupPlace place, string name, Func<Task> upload, Func<Stream, Task>? check, CancellationToken cancellation)
+    {
+        try
+        {
+            await base.PublishAsync(place, name, upload, check, cancellation);
+        }
+        catch (UnreadFileException)
+        {
+            await place.DeleteAsync(name, cancellation);
+            throw;
+        }
+    }
 }
 
 /// <summary>Planted bug: the ID of a restored cluster does not depend on its state.</summary>

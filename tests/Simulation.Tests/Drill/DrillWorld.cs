@@ -43,6 +43,7 @@ internal sealed class DrillWorld : JoinWorld
         : base(seed, ScenarioOf(seed, size), plant, (backups ?? DrillSettings.Draw(seed)).Flags)
     {
         Plant = plant;
+        Bucket = new Bucket(plant);
         DivergenceRules = plant.DivergenceRules;
         Backups = backups ?? DrillSettings.Draw(seed);
         DeclaredSize = size;
@@ -64,7 +65,7 @@ internal sealed class DrillWorld : JoinWorld
 
     public bool RunsWithJoin { get; init; } = true;
 
-    public Bucket Bucket { get; } = new();
+    public Bucket Bucket { get; }
 
     /// <summary>A pod whose calls to the bucket fail.</summary>
     public Pod? CutFromBucket { get; set; }

@@ -4,7 +4,7 @@ using WebEtcd.Node.Backups.Chains;
 namespace WebEtcd.Simulation.Tests.Drill;
 
 /// <summary>The bucket that all pods share.</summary>
-internal sealed class Bucket
+internal sealed class Bucket(DrillPlant plant)
 {
     public const string RightKeyFile = "right.key";
     public const string WrongKeyFile = "wrong.key";
@@ -22,6 +22,14 @@ internal sealed class Bucket
 
     /// <summary>How much longer than other calls an upload may take.</summary>
     public int MaxUploadMs { get; set; }
+
+    /// <summary>The same for a download, such as a read-back.</summary>
+    public int MaxDownloadMs { get; set; }
+
+    /// <summary>Whether the answer to a member's upload or download is lost.</summary>
+    public Func<bool> LosesAnswer { get; set; } = () => false;
+
+    public DrillPlant Plant => plant;
 
     /// <summary>The paths that the listings of members lack.</summary>
     public Predicate<string> IsUnlisted { get; set; } = _ => false;
@@ -113,22 +121,27 @@ internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<int,
             stored.Write(part.Span);
         }
 
-        await CallAsync(bucket.MaxUploadMs);
-        byte[] bytes = stored.ToArray();
-        if (check is not null)
+        await bucket.Plant.PublishAsync(this, name, UploadAsync, check, cancellation);
+
+        async Task UploadAsync()
         {
-            await check(new MemoryStream(bytes, writable: false));
+            await CallAsync(bucket.MaxUploadMs);
+            bucket.Files[folder + name] = (stored.ToArray(), time.GetUtcNow());
+            if (bucket.LosesAnswer())
+            {
+                throw new IOException("the answer to the upload is lost");
+            }
         }
-
-        bucket.Files[folder + name] = (bytes, time.GetUtcNow());
-
-        // The file is stored, but the answer may be lost.
-        await CallAsync();
     }
 
     public async Task<Stream> OpenAsync(string name, CancellationToken cancellation)
     {
-        await CallAsync();
+        await CallAsync(bucket.MaxDownloadMs);
+        if (travel is not null && bucket.LosesAnswer())
+        {
+            throw new IOException("the download breaks off");
+        }
+
         return bucket.Files.TryGetValue(folder + name, out (byte[] Bytes, DateTimeOffset ChangedAt) file)
             ? new MemoryStream(file.Bytes, writable: false)
             : throw new FileNotFoundException($"{AddressOf(name)} does not exist");

@@ -4,7 +4,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
-/// <summary>A bucket that keeps all files intact, but gives wrong answers. Members restart all the time, so none waits six hours.</summary>
+/// <summary>A bucket that keeps all files intact, but lists wrongly and loses answers. Members restart all the time, so none waits six hours.</summary>
 [Trait(Needs.Trait, Needs.Time)]
 public sealed class UnreliablePlaceDrillTests(ITestOutputHelper output)
 {
@@ -24,6 +24,10 @@ public sealed class UnreliablePlaceDrillTests(ITestOutputHelper output)
     [Trait(Gate.Trait, Gate.Only)]
     public void A_member_that_trusts_one_listing_is_found() => FindOut(new TrustingOneListing(), "a deletion costs");
 
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public void A_member_that_deletes_an_unread_file_is_found() => FindOut(new DeletingUnreadFiles(), "a deletion costs a moment");
+
     private static DrillWorld Run(int seed, DrillPlant plant)
     {
         var settings = new DrillSettings(IsContinuous: true, TimeSpan.FromSeconds(20), KeepCount: 1 + (seed % 3));
@@ -41,14 +45,25 @@ public sealed class UnreliablePlaceDrillTests(ITestOutputHelper output)
         world.Bucket.OnDeleting = deletions.OnDeleting;
         new BackupEpisodes(world, checks, steps, tool).Adopt();
         steps.Wait(25, 45);
-        for (int episode = 0; episode < 4; episode++)
+        for (int episode = 0; episode < 6; episode++)
         {
-            HideFiles(world, steps.Random);
+            if (world.Scheduler.Chance(50))
+            {
+                HideFiles(world, steps.Random);
+            }
+            else
+            {
+                world.Bucket.MaxDownloadMs = world.Scheduler.OneOf([0, 3000]);
+                world.Bucket.LosesAnswer = () => world.Scheduler.Chance(20);
+            }
+
             steps.Wait(0, 10);
             steps.Terminate(world.Scheduler.OneOf([.. world.Production]));
             steps.Heal();
             steps.Wait(5, 25);
             world.Bucket.IsUnlisted = _ => false;
+            world.Bucket.MaxDownloadMs = 0;
+            world.Bucket.LosesAnswer = () => false;
             steps.Wait(5, 15);
             if (deletions.Violation is { } violation)
             {
@@ -58,9 +73,11 @@ public sealed class UnreliablePlaceDrillTests(ITestOutputHelper output)
 
         checks.AreWritesPaused = true;
         steps.Wait(10);
-        if (!steps.WaitUntil(() => deletions.FindUnpruned() is null, seconds: 120))
+        string[] unpruned = deletions.FindUnpruned();
+        string? FindRemaining() => deletions.FindUnpruned().Intersect(unpruned).FirstOrDefault();
+        if (!steps.WaitUntil(() => FindRemaining() is null, seconds: 120))
         {
-            DrillChecks.Fail($"{deletions.FindUnpruned()} is never pruned");
+            DrillChecks.Fail($"{FindRemaining()} is never pruned");
         }
 
         if (deletions.Violation is not null || !tool.FindBest(checks.Owed).Keys.IsSupersetOf(checks.Owed))

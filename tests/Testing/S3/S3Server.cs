@@ -117,6 +117,11 @@ public sealed class S3Server : IAsyncDisposable
 
         if (fault is { Status: > 0 })
         {
+            if (fault.IsStored)
+            {
+                Store(Uri.UnescapeDataString(UrlOf(request).AbsolutePath).Trim('/'), request, body);
+            }
+
             return S3Text.Error(fault.Status, fault.Code, fault.Message);
         }
 
@@ -240,6 +245,9 @@ public sealed record S3Fault(int Status = 0, string Code = "", string Message = 
 {
     /// <summary>The body of an answer with status 200.</summary>
     public string? Body { get; init; }
+
+    /// <summary>Whether an upload takes effect in spite of the error.</summary>
+    public bool IsStored { get; init; }
 }
 
 /// <summary>A multipart upload in progress.</summary>

@@ -38,7 +38,7 @@ internal sealed class ChainStore(IBackupPlace place)
         IAsyncEnumerable<ReadOnlyMemory<byte>> content = PieceFrames.EncloseAsync(WithPositions(header, file), body, cancellation);
         content = key is null ? content : BackupEncryption.EncryptAsync(content, key, key.NewSeriesHeader(), cancellation);
         long bytes = 0;
-        await Files.SaveAsync(file.Name, content.Select(Count), VerifyAsync, cancellation);
+        await Files.SaveAsync(file.Name, content.Select(Count), stored => VerifyAsync(file, stored, key, onRead, cancellation), cancellation);
         return bytes;
 
         ReadOnlyMemory<byte> Count(ReadOnlyMemory<byte> part)
@@ -46,15 +46,11 @@ internal sealed class ChainStore(IBackupPlace place)
             bytes += part.Length;
             return part;
         }
-
-        async Task VerifyAsync(Stream stored)
-        {
-            await foreach (PieceFrame _ in ReadAsync(file, stored, key, cancellation))
-            {
-                onRead?.Invoke();
-            }
-        }
     }
+
+    /// <inheritdoc cref="ReadBack.RetryAsync"/>
+    public Task<bool> RetryReadBackAsync(ChainFile file, BackupKey? key, CancellationToken cancellation) =>
+        ReadBack.RetryAsync(Files, file.Name, stored => VerifyAsync(file, stored, key, onRead: null, cancellation), cancellation);
 
     /// <summary>Returns the frames of a file, the header first.</summary>
     /// <exception cref="DamagedPieceException">The file is damaged or was renamed, or the key is wrong.</exception>
@@ -121,6 +117,14 @@ internal sealed class ChainStore(IBackupPlace place)
         catch (InvalidProtocolBufferException)
         {
             return false;
+        }
+    }
+
+    private async Task VerifyAsync(ChainFile file, Stream stored, BackupKey? key, Action? onRead, CancellationToken cancellation)
+    {
+        await foreach (PieceFrame _ in ReadAsync(file, stored, key, cancellation))
+        {
+            onRead?.Invoke();
         }
     }
 

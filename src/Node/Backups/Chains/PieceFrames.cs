@@ -21,7 +21,7 @@ internal enum FrameKind : byte
 internal readonly record struct PieceFrame(FrameKind Kind, ReadOnlyMemory<byte> Message);
 
 /// <summary>A file of a continuous backup has other content than was written, or needs another key.</summary>
-internal sealed class DamagedPieceException(string message, Exception? inner = null) : IOException(message, inner);
+internal sealed class DamagedPieceException(string message, Exception? inner = null) : WrongContentException(message, inner);
 
 /// <summary>Encodes frames into one array, which is used again after <see cref="Clear"/>.</summary>
 internal sealed class FrameBuffer

@@ -140,7 +140,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
         {
             ILookup<bool, NamedBackup> byIsInFuture = listed.ToLookup(backup => WallClock.IsInFuture(backup.TakenAt, now));
             _futureNames = [.. byIsInFuture[true].Select(backup => backup.File.Name)];
-            NamedBackup? last = byIsInFuture[false].FirstOrDefault(backup => backup is { Owner: Owner.Own, IsCut: false });
+            NamedBackup? last = byIsInFuture[false].FirstOrDefault(backup => backup.Counts);
             lastAt = last?.TakenAt;
             lastBytes = last?.File.Bytes ?? 0;
             if (listed.FirstOrDefault(backup => backup.Owner == Owner.Own) is { IsCut: true })

@@ -31,6 +31,7 @@ internal sealed partial class ContinuousBackup(
     private volatile ChainState _state = new(clock.NowMs);
     private SavedBackup? _handledBackup;
     private long _placeSeenMs;
+    private long _listedPrunings;
 
     public ContinuousBackupState State
     {
@@ -111,7 +112,11 @@ internal sealed partial class ContinuousBackup(
         try
         {
             _state = ChainRules.OnStep(_state, Now);
-            if (isForced || IsCheckDue || ChainRules.IsListingDue(_state, Now) || HasBaseVanished())
+
+            // A listing would count the file of a failed attempt as saved.
+            await writer.RetryReadBackAsync(cancellation);
+            bool isOutdated = fullBackups.LatePrunings != _listedPrunings && writer.Cleanup.IsCompleted;
+            if (isForced || isOutdated || IsCheckDue || ChainRules.IsListingDue(_state, Now) || HasBaseVanished())
             {
                 await ListAsync(cancellation);
             }
@@ -169,6 +174,7 @@ internal sealed partial class ContinuousBackup(
     private async Task ListAsync(CancellationToken cancellation)
     {
         RefreshKey();
+        _listedPrunings = fullBackups.LatePrunings;
         bool wasCleaning = !writer.Cleanup.IsCompleted;
         long startedAtMs = clock.NowMs;
         Ownership place = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
@@ -180,12 +186,13 @@ internal sealed partial class ContinuousBackup(
             machine.Journal!.Trim(saved.Index);
         }
 
-        // During a merge, the listing may show a merged piece that is deleted again because it cannot be read back.
+        // During a merge, the listing may show a merged piece that is deleted again because its content is wrong.
         if (_state is { Role: ChainRole.Writing, Chain: { } chain, Listing: { } listing } && !wasCleaning)
         {
             string[] names = [.. machine.Membership.Members.Select(row => row.Name)];
-            IEnumerable<ChainFile> obsolete = PruningRules.FindObsoleteFiles(place, chain, isDamaged, names, settings.KeepCount, clock.Time.GetUtcNow());
-            writer.CheckAndPrune(place.Content, listing.NeededFiles, [.. obsolete], cancellation);
+            ChainFile[] obsolete = [.. PruningRules.FindObsoleteFiles(place, chain, isDamaged, names, settings.KeepCount, clock.Time.GetUtcNow())];
+            IEnumerable<ChainFile> merged = PruningRules.FindMergedPieces(place.Content, chain, obsolete).Where(file => !isDamaged(file));
+            writer.CheckAndPrune(place.Content, [.. listing.NeededFiles.Union(merged)], obsolete, cancellation);
         }
     }
 
@@ -258,6 +265,7 @@ internal sealed partial class ContinuousBackup(
             if (_state.Chain is { } chain && ChainRules.JoinsChain(_state, backup.Position))
             {
                 await writer.SaveBaseAsync(chain, backup, cancellation);
+                fullBackups.OnBaseSaved();
             }
 
             _handledBackup = backup;

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;
@@ -15,6 +16,9 @@ internal sealed class MemberBackups(
 
     /// <summary>All attempts together stay within the time by which clocks may differ.</summary>
     private const int MaxSecondsPerAttempt = 5;
+
+    /// <summary>The last backup, if its saving has failed and a bucket may have it nevertheless.</summary>
+    private FailedBackup? _failed;
 
     public string Address => place.Address;
 
@@ -61,37 +65,80 @@ internal sealed class MemberBackups(
             $"No file name is available for the backup: other backups in {Address} already use the timestamps of the next few seconds.");
     }
 
-    /// <summary>Deletes the note of a backup that was not saved. If that fails, the next pruning deletes it.</summary>
-    public async Task ReleaseAsync(ClaimedName claim, CancellationToken cancellation)
+    /// <summary>
+    /// Stores a backup and verifies it. After a failure in a bucket the note stays, because the pruning needs it to delete the file or
+    /// the unfinished upload. Call <see cref="RetryReadBackAsync"/> before the next attempt.
+    /// </summary>
+    /// <exception cref="IOException">The backup cannot be written or read back, or is not valid.</exception>
+    public async Task SaveAsync(ClaimedName claim, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
     {
+        string name = claim.Name;
+        BackupKey? key = null;
+        bool hasBegun = false;
         try
         {
-            await surveyor.Notes.DeleteAsync(claim.Note is null ? [] : [claim.Note], cancellation);
+            key = keyFile.Read();
+            content = content.Select(Begin);
+            content = key is null ? content : BackupEncryption.EncryptAsync(content, key, cancellation);
+            surveyor.RecordUnread(name);
+            await place.SaveAsync(name, content, stored => CheckAsync(name, key, stored, cancellation), cancellation);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (hasBegun && place is not DirectoryPlace)
         {
-            // The caller reports the first error.
+            _failed = new FailedBackup(name, key, IsUploaded: error is UnreadFileException);
+            throw;
         }
-    }
+        catch (Exception) when (!cancellation.IsCancellationRequested)
+        {
+            surveyor.Forget(name);
+            await ReleaseAsync(claim, cancellation);
+            throw;
+        }
 
-    /// <summary>Stores a backup and verifies it. Returns its address.</summary>
-    /// <exception cref="IOException">The backup cannot be written or read back.</exception>
-    /// <exception cref="StorageException">The stored file is not a valid backup.</exception>
-    public async Task<string> SaveAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> content, CancellationToken cancellation)
-    {
-        BackupKey? key = keyFile.Read();
-        StoredBackup backup = new(place.AddressOf(name), key);
-        await place.SaveAsync(name, key is null ? content : BackupEncryption.EncryptAsync(content, key, cancellation), CheckAsync, cancellation);
         surveyor.RecordBackup(name);
-        return place.AddressOf(name);
 
-        async Task CheckAsync(Stream stored)
+        ReadOnlyMemory<byte> Begin(ReadOnlyMemory<byte> part)
         {
-            using IDiskFile file = await backup.OpenAsync(stored, scratch, cancellation);
-            BackupHash.Verify(file);
-            new BackupReader(file).Summarize();
+            hasBegun = true;
+            return part;
         }
     }
+
+    /// <summary>Reads the file of the last attempt, if that has failed. Returns whether it is a good backup after all.</summary>
+    /// <exception cref="IOException">It still cannot be read. No other backup may be saved, or they would fill the bucket.</exception>
+    public async Task<bool> RetryReadBackAsync(CancellationToken cancellation)
+    {
+        if (_failed is not (var name, var key, bool isUploaded))
+        {
+            return false;
+        }
+
+        bool isIntact;
+        try
+        {
+            isIntact = await ReadBack.RetryAsync(place, name, stored => CheckAsync(name, key, stored, cancellation), cancellation);
+        }
+        catch (IOException error) when (!isUploaded && PlaceErrors.IsRefusal(error))
+        {
+            // S3 gives this answer for a missing file if the credentials may not list.
+            _failed = null;
+            return false;
+        }
+
+        _failed = null;
+        if (isIntact)
+        {
+            surveyor.RecordBackup(name);
+        }
+        else
+        {
+            surveyor.RecordDeleted(name);
+        }
+
+        return isIntact;
+    }
+
+    public string AddressOf(string name) => place.AddressOf(name);
 
     /// <summary>Refuses a backup that could fill the disk of the data directory: with the copy that its verification needs, or with its own file.</summary>
     /// <exception cref="IOException">There is too little space.</exception>
@@ -116,7 +163,8 @@ internal sealed class MemberBackups(
 
     /// <summary>Deletes this member's old backups with their notes, and the unfinished files of an earlier process.</summary>
     /// <param name="savedAt">The time in the name of the backup that was just saved.</param>
-    public async Task PruneAsync(DateTimeOffset savedAt, CancellationToken cancellation)
+    /// <returns>Whether an old backup stays until a later one has a base.</returns>
+    public async Task<bool> PruneAsync(DateTimeOffset savedAt, CancellationToken cancellation)
     {
         string[] prefixes = surveyor.Prefixes;
         Ownership first = await surveyor.SurveyAsync(hasTimeout: true, cancellation);
@@ -135,13 +183,62 @@ internal sealed class MemberBackups(
         // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
         await place.DeleteUnfinishedAsync(
             name => BackupName.TimeOfOwn(name, prefixes) is not null && second.OwnerOf(name) == Owner.Own, cancellation);
-        await surveyor.Notes.DeleteAsync([.. OldNotesOf(first, old).Intersect(OldNotesOf(second, old))], cancellation);
+        string[] oldNotes = [.. OldNotesOf(first, old).Intersect(OldNotesOf(second, old))];
+        await surveyor.Notes.DeleteAsync(oldNotes, cancellation);
+        foreach (StoredNote stored in second.OwnNotes.Where(stored => oldNotes.Contains(stored.Name)))
+        {
+            surveyor.Forget(stored.Note.Backup!);
+        }
 
-        string[] OldBackupsOf(Ownership listing) => [.. settings.FindOldBackups(listing, prefixes, settings.KeepCount, savedAt)];
+        return SurplusOf(first).Concat(SurplusOf(second)).Except(old).Any();
+
+        IEnumerable<string> SurplusOf(Ownership listing) => settings.FindOldBackups(listing, prefixes, settings.KeepCount, savedAt);
+
+        string[] OldBackupsOf(Ownership listing)
+        {
+            string? lastBase = settings.IsContinuous ? PruningRules.FindLastBase(listing, prefixes, savedAt) : null;
+            return [.. SurplusOf(listing).Where(name => name != lastBase)];
+        }
 
         string[] OldNotesOf(Ownership listing, string[] deleted) =>
             [.. PruningRules.FindOldNotes(listing, prefixes, deleted, settings.KeepCount, savedAt)];
     }
+
+    /// <summary>Deletes the note of a backup that has left nothing. If that fails, a later pruning deletes it.</summary>
+    private async Task ReleaseAsync(ClaimedName claim, CancellationToken cancellation)
+    {
+        try
+        {
+            await surveyor.Notes.DeleteAsync(claim.Note is null ? [] : [claim.Note], cancellation);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The caller reports the first error.
+        }
+    }
+
+    /// <exception cref="WrongContentException">The stored file is not a valid backup.</exception>
+    private async Task CheckAsync(string name, BackupKey? key, Stream stored, CancellationToken cancellation)
+    {
+        string address = place.AddressOf(name);
+        var backup = new StoredBackup(address, isEncrypted => isEncrypted == (key is not null)
+            ? key
+            : throw new WrongContentException($"{address} does not begin with the data that was written to it."));
+        try
+        {
+            using IDiskFile file = await backup.OpenAsync(stored, scratch, cancellation);
+            BackupHash.Verify(file);
+            new BackupReader(file).Summarize();
+        }
+        catch (Exception error) when (
+            error is StorageException { InnerException: not IOException } or IOException { InnerException: CryptographicException })
+        {
+            throw new WrongContentException(error.Message, error);
+        }
+    }
+
+    /// <param name="IsUploaded">Whether the bucket has confirmed the upload.</param>
+    private sealed record FailedBackup(string Name, BackupKey? Key, bool IsUploaded);
 }
 
 /// <param name="TakenAt">The time in the name.</param>

@@ -35,6 +35,10 @@ internal sealed partial class PieceWriter(
     private Task _pruning = Task.CompletedTask;
     private bool _hasDeletedUnfinished;
     private BackupKey? _key;
+
+    /// <summary>The file whose saving has failed, and that a bucket may have nevertheless.</summary>
+    private (ChainFile File, BackupKey? Key)? _unread;
+
     private volatile string? _checkProblem;
     private volatile string? _deletionProblem;
 
@@ -70,6 +74,17 @@ internal sealed partial class PieceWriter(
 
         TakeRun().Dispose();
         return true;
+    }
+
+    /// <summary>Reads the file of a failed attempt. Call it before the next attempt, so that a lasting failure leaves only one file.</summary>
+    /// <exception cref="IOException">It still cannot be read.</exception>
+    public async Task RetryReadBackAsync(CancellationToken cancellation)
+    {
+        if (_unread is { } unread)
+        {
+            await store.RetryReadBackAsync(unread.File, unread.Key, cancellation);
+            _unread = null;
+        }
     }
 
     /// <summary>Saves all changes after a position, and returns the position after them.</summary>
@@ -140,8 +155,10 @@ internal sealed partial class PieceWriter(
         memory.Responses.Take(2 * PieceEncoder.PartBytes);
         try
         {
+            _unread = store.Files is DirectoryPlace ? null : (file, _key);
             long bytes = await store.SaveAsync(
                 file, header, ObserveAsync(body, stall, either.Token), _key, () => stall.CancelAfter(StallTimeout), either.Token);
+            _unread = null;
             Checks.RecordSaved(file, bytes);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -193,7 +210,7 @@ internal sealed partial class PieceWriter(
     {
         // If the small pieces cannot be deleted, a merged one would only double their size.
         PieceRun run = TakeRun();
-        if (run.Count < 2 || !_merging.IsCompleted || _deletionProblem is not null)
+        if (run.Count < 2 || !_merging.IsCompleted || _deletionProblem is not null || _checkProblem is not null)
         {
             run.Dispose();
             return;

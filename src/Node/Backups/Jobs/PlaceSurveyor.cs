@@ -21,6 +21,7 @@ internal sealed partial class PlaceSurveyor(
     private readonly HistoryTail _history = new(machine.Kv);
     private readonly Lazy<string[]> _savedEarlier = new(() => [.. member.ReadSavedBackups()]);
     private readonly ConcurrentDictionary<string, bool> _savedNow = new();
+    private readonly ConcurrentDictionary<string, bool> _unread = new();
     private readonly ConcurrentDictionary<ulong, ReadMark> _marks = new();
     private readonly long _startedAt = time.GetTimestamp();
     private MissedBackups _missed = MissedBackups.None;
@@ -63,15 +64,22 @@ internal sealed partial class PlaceSurveyor(
     public static ulong[] DirectoriesOf(IBackupMember member, EtcdStateMachine machine) =>
         [.. machine.Membership.Members.Select(row => row.DirectoryId).Prepend(member.DirectoryId).Where(id => id != 0).Distinct()];
 
+    /// <summary>Call it before the upload. The backup does not count until <see cref="RecordBackup"/>.</summary>
+    public void RecordUnread(string name) => _unread[name] = true;
+
     /// <summary>Remembers a saved backup, because its note may not have been saved.</summary>
     public void RecordBackup(string name)
     {
         _savedNow[name] = true;
+        _unread.TryRemove(name, out _);
         LastBackup.RecordSaved(name);
     }
 
     /// <summary>The files that depend on this backup need not wait, once a listing lacks it.</summary>
     public void RecordDeleted(string name) => ImmutableInterlocked.Update(ref _missed, missed => missed.OnDeleted(name));
+
+    /// <summary>Call it when the note of a backup is deleted.</summary>
+    public void Forget(string name) => _unread.TryRemove(name, out _);
 
     /// <summary>
     /// Whether a base and its full backup exist. Null for a bucket: each request has a price there, and it cannot be unmounted.
@@ -104,7 +112,8 @@ internal sealed partial class PlaceSurveyor(
             _savedNow.TryRemove(gone, out _);
         }
 
-        IEnumerable<NamedBackup> own = PruningRules.BackupsNamed(ownership, Prefixes).Where(backup => backup.Owner == Owner.Own);
+        IEnumerable<NamedBackup> own = PruningRules.BackupsNamed(ownership, Prefixes)
+            .Where(backup => backup is { Owner: Owner.Own, IsUnread: false });
         LastBackup.Resume(_savedEarlier.Value.Concat(own.Select(backup => backup.File.Name)), content.Backups.Values);
         _first ??= new FirstListing([.. content.Backups.Keys, .. content.Chains.Select(chain => chain.Last.Name)], new MonotonicMoment(time));
         _last = ownership;
@@ -191,7 +200,11 @@ internal sealed partial class PlaceSurveyor(
         Dictionary<ulong, HistoryMark> marks = [];
         var content = new PlaceContent(backups, chainFiles, await Notes.ListAsync(cancellation)) { ChainMarks = marks };
         ImmutableInterlocked.Update(ref _missed, missed => missed.OnListed(content, listedAt));
-        content = content with { Absences = Volatile.Read(ref _missed).Judge(listedAt, settings.AbsenceWait) };
+        content = content with
+        {
+            Absences = Volatile.Read(ref _missed).Judge(listedAt, settings.AbsenceWait),
+            UnreadBackups = _unread.Keys.ToHashSet(),
+        };
         BackupKey? key = keyFile.Read();
         foreach (BackupChain chain in content.Chains)
         {

@@ -29,18 +29,26 @@ internal sealed partial class ScheduledBackups(
         ? null
         : new BackupPlanner(settings.Schedule, backups.Address, areEncrypted: settings.KeyFile is not null, time);
 
-    private volatile TaskCompletionSource _request = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile bool _isRequested;
+    private volatile bool _isBaseSaved;
     private volatile bool _isWaiting;
     private volatile BackupPosition? _lastCaptured;
     private volatile SavedBackup? _lastSaved;
+    private Attempt? _lastAttempt;
+
+    /// <summary>The time of the last backup, while an older one waits for its base.</summary>
+    private DateTimeOffset? _pruneAgainFor;
+
     private long? _noteFailedAt;
     private long _failureCount;
+    private long _latePruningCount;
 
     /// <summary>Null if no backups are scheduled.</summary>
     public BackupState? State => _planner?.State;
 
-    /// <summary>Whether a backup is requested or under way. Reads the request first, because the start of a backup resets it last.</summary>
-    public bool IsBusy => _request.Task.IsCompleted || !_isWaiting;
+    /// <summary>Whether a backup or a pruning is requested or under way. Reads the requests first, because their start resets them last.</summary>
+    public bool IsBusy => _isRequested || _isBaseSaved || !_isWaiting;
 
     /// <summary>The state in the latest backup of this process, which may still be under way.</summary>
     public BackupPosition? LastCaptured => _lastCaptured;
@@ -50,19 +58,35 @@ internal sealed partial class ScheduledBackups(
     /// <summary>Since this process started, the number of times that a backup or the deletion of old backups failed.</summary>
     public long Failures => Volatile.Read(ref _failureCount);
 
+    /// <summary>The number of prunings after <see cref="OnBaseSaved"/>.</summary>
+    public long LatePrunings => Volatile.Read(ref _latePruningCount);
+
     public IEnumerable<Finding> FindProblems() =>
         _planner?.FindProblems().Concat(_planner.FindOverdue(hasLeader: member.LeaderId != 0 && !member.IsStalled)) ?? [];
 
     /// <summary>Takes a backup as soon as possible, outside the schedule.</summary>
-    public void RequestBackup() => _request.TrySetResult();
+    public void RequestBackup()
+    {
+        _isRequested = true;
+        Wake();
+    }
+
+    /// <summary>Deletes the backup that has waited for this base, as soon as possible.</summary>
+    public void OnBaseSaved()
+    {
+        _isBaseSaved = true;
+        Wake();
+    }
 
     /// <summary>Takes steps until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
         while (_planner is not null)
         {
+            _wake = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Task wake = _wake.Task;
             TimeSpan wait = await StepAsync(cancellation);
-            await _request.Task.WaitAsync(wait, time, cancellation)
+            await wake.WaitAsync(wait, time, cancellation)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             cancellation.ThrowIfCancellationRequested();
         }
@@ -81,17 +105,26 @@ internal sealed partial class ScheduledBackups(
             await PlanAsync(planner, hasAttempted: false, problem: null, cancellation);
         }
 
-        if (planner.TimeUntilDue <= TimeSpan.Zero || _request.Task.IsCompleted)
+        if (planner.TimeUntilDue <= TimeSpan.Zero || _isRequested)
         {
             _isWaiting = false;
-            _request = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _isRequested = false;
             await PlanAsync(planner, hasAttempted: true, await TakeBackupAsync(planner, cancellation), cancellation);
+        }
+
+        if (_isBaseSaved)
+        {
+            _isWaiting = false;
+            _isBaseSaved = false;
+            await PruneAgainAsync(planner, cancellation);
         }
 
         _isWaiting = true;
         await UpdateNoteAsync(cancellation);
         return TimeSpan.FromTicks(Math.Clamp(planner.TimeUntilDue.Ticks, 0, MaxWait.Ticks));
     }
+
+    private void Wake() => _wake.TrySetResult();
 
     private async Task PlanAsync(BackupPlanner planner, bool hasAttempted, string? problem, CancellationToken cancellation)
     {
@@ -140,15 +173,55 @@ internal sealed partial class ScheduledBackups(
     }
 
     /// <summary>Takes a backup, and deletes old backups. Returns the error message; null if both succeeded.</summary>
-    private async Task<string?> TakeBackupAsync(BackupPlanner planner, CancellationToken cancellation)
+    private Task<string?> TakeBackupAsync(BackupPlanner planner, CancellationToken cancellation)
     {
-        try
+        return TryAsync(TakeAsync, cancellation);
+
+        async Task TakeAsync()
         {
             // Waits until this member is up to date: a member that has just started or joined would save an old state as its newest backup.
             await member.ConfirmAsync(hasTimeout: false, cancellation);
-            DateTimeOffset takenAt = await SaveAsync(cancellation);
+            if (!await backups.RetryReadBackAsync(cancellation))
+            {
+                await SaveAsync(cancellation);
+            }
+
+            (SavedBackup saved, DateTimeOffset takenAt) = _lastAttempt!;
+            _lastSaved = saved;
+            var detail = new EventDetail { Name = saved.Name };
+            events.Add(ClusterEventKind.BackupSaved, $"Backup saved: {backups.AddressOf(saved.Name)}", detail: detail);
             planner.RecordBackup(takenAt);
-            await backups.PruneAsync(takenAt, cancellation);
+            await PruneAsync(takenAt, cancellation);
+        }
+    }
+
+    private async Task PruneAgainAsync(BackupPlanner planner, CancellationToken cancellation)
+    {
+        if (_pruneAgainFor is not { } takenAt)
+        {
+            return;
+        }
+
+        if (await TryAsync(() => PruneAsync(takenAt, cancellation), cancellation) is { } problem)
+        {
+            await PlanAsync(planner, hasAttempted: true, problem, cancellation);
+        }
+
+        Interlocked.Increment(ref _latePruningCount);
+    }
+
+    private async Task PruneAsync(DateTimeOffset takenAt, CancellationToken cancellation)
+    {
+        _pruneAgainFor = null;
+        _pruneAgainFor = await backups.PruneAsync(takenAt, cancellation) ? takenAt : null;
+    }
+
+    /// <summary>Reports a failure, and returns its message; null if the work has succeeded.</summary>
+    private async Task<string?> TryAsync(Func<Task> work, CancellationToken cancellation)
+    {
+        try
+        {
+            await work();
             return null;
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
@@ -161,8 +234,7 @@ internal sealed partial class ScheduledBackups(
         }
     }
 
-    /// <summary>Returns the time in the backup's name.</summary>
-    private async Task<DateTimeOffset> SaveAsync(CancellationToken cancellation)
+    private async Task SaveAsync(CancellationToken cancellation)
     {
         DateTimeOffset now = time.GetUtcNow();
         CapturedBackup? state = null;
@@ -172,16 +244,12 @@ internal sealed partial class ScheduledBackups(
         ReadOnlyMemory<byte> lastPart = default;
         try
         {
-            string address = await backups.SaveAsync(claim.Name, ReadAllAsync(), cancellation);
-            _lastSaved = new SavedBackup(claim.Name, _lastCaptured!, state!.KeyCount, lastPart);
-            var detail = new EventDetail { Name = Path.GetFileName(address) };
-            events.Add(ClusterEventKind.BackupSaved, $"Backup saved: {address}", detail: detail);
-            return claim.TakenAt;
+            await backups.SaveAsync(claim, ReadAllAsync(), cancellation);
         }
-        catch (Exception) when (!cancellation.IsCancellationRequested)
+        finally
         {
-            await backups.ReleaseAsync(claim, cancellation);
-            throw;
+            // The retry may find the file of a failed attempt intact.
+            _lastAttempt = new Attempt(new SavedBackup(claim.Name, _lastCaptured!, state!.KeyCount, lastPart), claim.TakenAt);
         }
 
         void Record(CapturedBackup captured)
@@ -207,6 +275,9 @@ internal sealed partial class ScheduledBackups(
     [LoggerMessage(Level = LogLevel.Warning, Message =
         "Cannot update this member's backup note in the backup location; retrying: {Reason}")]
     private static partial void NoteFailed(ILogger logger, string reason);
+
+    /// <param name="TakenAt">The time in the backup's name.</param>
+    private sealed record Attempt(SavedBackup Backup, DateTimeOffset TakenAt);
 }
 
 /// <summary>A full backup that was saved and verified.</summary>

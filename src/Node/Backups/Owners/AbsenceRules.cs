@@ -9,7 +9,7 @@ internal enum BackupAbsence
     /// <summary>The listing may be wrong, or the file may be on its way. All that depends on the backup is kept.</summary>
     InDoubt,
 
-    /// <summary>This process has deleted it.</summary>
+    /// <summary>This process has deleted it, or has failed to save it.</summary>
     Deleted,
 
     /// <summary>The listing shows so many later backups of its member that the member prunes it.</summary>
@@ -67,6 +67,9 @@ internal static class AbsenceRules
             .. PruningRules.BackupsNamed(place, [BackupName.PrefixOf(backup)])
                 .Where(other => other.Counts && other.TakenAt > takenAt && !WallClock.IsInFuture(other.TakenAt, now)),
         ];
-        return later.Length >= keepCount;
+
+        // A member keeps its last base until a later backup has one.
+        bool isLastBase = place.Content.HasBase(backup) && !Array.Exists(later, other => place.Content.HasBase(other.File.Name));
+        return later.Length >= keepCount && !isLastBase;
     }
 }

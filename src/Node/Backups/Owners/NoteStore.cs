@@ -15,6 +15,9 @@ internal sealed class NoteStore(IBackupPlace place)
     /// <summary>Each file is read once. Null for a damaged file.</summary>
     private readonly ConcurrentDictionary<StoredFile, ClusterNote?> _known = new();
 
+    /// <summary>The member's note that was uploaded but not read back. One task saves notes.</summary>
+    private (string Name, byte[] Content)? _unread;
+
     /// <summary>Returns the notes, the oldest first. A note that is damaged or refused is left out, so it proves nothing.</summary>
     public Task<IReadOnlyList<StoredNote>> ListAsync(CancellationToken cancellation) => ListAsync(onRefused: null, cancellation);
 
@@ -58,24 +61,42 @@ internal sealed class NoteStore(IBackupPlace place)
     {
         string name = $"{note.Backup ?? $"member-{note.MemberId:x}"}.{nonce:x8}{Suffix}";
         byte[] content = JsonSerializer.SerializeToUtf8Bytes(note, NoteJson.Default.ClusterNote);
-        await _files.SaveAsync(name, new ReadOnlyMemory<byte>[] { content }.ToAsyncEnumerable(), CheckAsync, cancellation);
-        return new StoredNote(name, note);
-
-        async Task CheckAsync(Stream stored)
+        bool isOfMember = note.Backup is null;
+        if (isOfMember && _unread is { } unread)
         {
-            byte[] found = new byte[content.Length + 1];
-            int length = await StoredBytes.ReadAsync(stored, found, cancellation);
-            if (!found.AsSpan(0, length).SequenceEqual(content))
-            {
-                throw new IOException($"{_files.AddressOf(name)} does not contain the data that was written to it.");
-            }
+            // Otherwise a lasting failure would leave a note each minute.
+            await ReadBack.RetryAsync(_files, unread.Name, stored => CheckAsync(unread.Name, unread.Content, stored, cancellation), cancellation);
+            _unread = null;
         }
+
+        try
+        {
+            IAsyncEnumerable<ReadOnlyMemory<byte>> parts = new ReadOnlyMemory<byte>[] { content }.ToAsyncEnumerable();
+            await _files.SaveAsync(name, parts, stored => CheckAsync(name, content, stored, cancellation), cancellation);
+        }
+        catch (UnreadFileException) when (isOfMember)
+        {
+            _unread = (name, content);
+            throw;
+        }
+
+        return new StoredNote(name, note);
     }
 
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
         names.Count == 0 ? Task.CompletedTask : _files.DeleteAllAsync(names, cancellation);
 
     private static bool IsNote(StoredFile file) => file.Name.EndsWith(Suffix, StringComparison.Ordinal) && file.Bytes is > 0 and <= MaxBytes;
+
+    private async Task CheckAsync(string name, byte[] content, Stream stored, CancellationToken cancellation)
+    {
+        byte[] found = new byte[content.Length + 1];
+        int length = await StoredBytes.ReadAsync(stored, found, cancellation);
+        if (!found.AsSpan(0, length).SequenceEqual(content))
+        {
+            throw new WrongContentException($"{_files.AddressOf(name)} does not contain the data that was written to it.");
+        }
+    }
 
     private async Task<ClusterNote?> ReadAsync(StoredFile file, CancellationToken cancellation)
     {

@@ -9,6 +9,8 @@ namespace WebEtcd.Node.Backups.Owners;
 internal sealed record PlaceContent(
     IReadOnlyDictionary<string, StoredFile> Backups, IReadOnlyDictionary<ChainFile, StoredFile> ChainFiles, IReadOnlyList<StoredNote> Notes)
 {
+    private readonly HashSet<string?> _withBase = [.. ChainFiles.Keys.Select(file => file.Backup)];
+
     public IReadOnlyList<BackupChain> Chains { get; } = ChainsOf(ChainFiles.Keys, Backups.Keys.ToHashSet());
 
     /// <summary>
@@ -20,6 +22,9 @@ internal sealed record PlaceContent(
     /// <summary>The <see cref="BackupChain.FindLooseEnds">loose ends</see> whose reading has failed. Each may be of another timeline.</summary>
     public IReadOnlySet<ChainFile> UnreadEnds { get; init; } = new HashSet<ChainFile>();
 
+    /// <summary>The full backups that this process has begun to save, and has not read back.</summary>
+    public IReadOnlySet<string> UnreadBackups { get; init; } = new HashSet<string>();
+
     /// <summary>What the process knows of the missing full backups from before this listing.</summary>
     public IReadOnlyDictionary<string, BackupAbsence> Absences { get; init; } = new Dictionary<string, BackupAbsence>();
 
@@ -29,6 +34,8 @@ internal sealed record PlaceContent(
 
     /// <summary>The names of the existing full backups that a chain continues.</summary>
     public static IEnumerable<string> BackupsOf(BackupChain chain) => chain.Files.Select(file => file.Backup).OfType<string>();
+
+    public bool HasBase(string backup) => _withBase.Contains(backup);
 
     /// <summary>Whether a full backup has another size than it was saved with.</summary>
     public bool IsCut(string backup) => Backups.TryGetValue(backup, out StoredFile? file)

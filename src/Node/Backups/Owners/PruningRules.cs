@@ -12,6 +12,9 @@ internal static class PruningRules
         .. place.Content.Backups.Values
             .Select(file => BackupName.TimeOfOwn(file.Name, prefixes) is { } takenAt
                 ? new NamedBackup(file, takenAt, place.OwnerOf(file.Name), place.Content.IsCut(file.Name))
+                {
+                    IsUnread = place.Content.UnreadBackups.Contains(file.Name),
+                }
                 : null)
             .OfType<NamedBackup>()
             .OrderByDescending(backup => backup.TakenAt)
@@ -45,6 +48,20 @@ internal static class PruningRules
                 yield return backup.File.Name;
             }
         }
+    }
+
+    /// <summary>
+    /// A member's newest good backup that has a base. A continuous backup needs it until a later one has a base. A listing without any
+    /// base may be wrong, so the backup before the newest one is taken then. Null if there is none.
+    /// </summary>
+    /// <inheritdoc cref="FindOldBackups"/>
+    public static string? FindLastBase(Ownership place, string[] prefixes, DateTimeOffset savedAt)
+    {
+        string[] good =
+        [
+            .. BackupsNamed(place, prefixes).Where(backup => backup.Counts && backup.TakenAt <= savedAt).Select(backup => backup.File.Name),
+        ];
+        return Array.Find(good, place.Content.HasBase) ?? good.ElementAtOrDefault(1);
     }
 
     /// <summary>The notes of a member's backups that are gone. Call it only while the member saves no backup.</summary>
@@ -93,14 +110,25 @@ internal static class PruningRules
         }
     }
 
+    /// <summary>The kept pieces of a chain that contain obsolete ones. A merged piece may never have been read back.</summary>
+    public static IEnumerable<ChainFile> FindMergedPieces(PlaceContent content, ulong chain, IReadOnlyList<ChainFile> obsolete)
+    {
+        ChainFile[] parts = [.. obsolete.Where(IsPiece)];
+        return content.ChainFiles.Keys.Where(IsPiece).Except(parts).Where(piece => Array.Exists(parts, part => Contains(piece, part)));
+
+        bool IsPiece(ChainFile file) => file.Chain == chain && file.Backup is null;
+
+        static bool Contains(ChainFile piece, ChainFile part) =>
+            piece.Writer == part.Writer && piece.From.Index <= part.From.Index && piece.To.Index >= part.To.Index;
+    }
+
     /// <summary>The bases that a listing may lack: those of the listed full backups that have none, and from which pieces lead on.</summary>
     private static IEnumerable<ChainFile> FindUnlistedBases(Ownership place, BackupChain chain)
     {
-        HashSet<string> withoutBase = [.. place.Content.Backups.Keys.Except(place.Content.Chains.SelectMany(PlaceContent.BackupsOf))];
         foreach (ClusterNote note in place.OwnNotes.Select(stored => stored.Note))
         {
             bool isInChain = note.Index >= chain.FirstPieceStart?.Index && note.Index <= chain.Last.To.Index;
-            if (isInChain && note.Backup is { } backup && withoutBase.Contains(backup))
+            if (isInChain && note.Backup is { } backup && place.Content.Backups.ContainsKey(backup) && !place.Content.HasBase(backup))
             {
                 var position = new BackupPosition(note.Index, note.Revision, note.TimeMs);
                 yield return new ChainFile(chain.Id, position, position, note.MemberId, chain.Last.IsEncrypted, backup);
@@ -116,6 +144,9 @@ internal static class PruningRules
 /// <param name="IsCut">Whether it has another size than it was saved with.</param>
 internal sealed record NamedBackup(StoredFile File, DateTimeOffset TakenAt, Owner Owner, bool IsCut)
 {
+    /// <summary>Whether this process has uploaded it, and has not read it back.</summary>
+    public bool IsUnread { get; init; }
+
     /// <summary>Whether it counts as a good backup of this cluster.</summary>
-    public bool Counts => Owner == Owner.Own && !IsCut;
+    public bool Counts => Owner == Owner.Own && !IsCut && !IsUnread;
 }

@@ -1,0 +1,87 @@
+namespace WebEtcd.Node.Backups;
+
+/// <summary>A file was read, and has other content than was written.</summary>
+internal class WrongContentException(string message, Exception? inner = null) : IOException(message, inner);
+
+/// <summary>A file was uploaded, but could not be read back. It stays, and may be intact.</summary>
+internal sealed class UnreadFileException(string address, Exception inner)
+    : IOException($"{address} was uploaded, but cannot be read back: {inner.Message}", inner);
+
+/// <summary>
+/// Verifies the files of a bucket. Such a file is visible before it is read back, and another member may already build on it.
+/// So it is deleted only if two reads show wrong content.
+/// </summary>
+internal static class ReadBack
+{
+    /// <summary>Uploads a file, reads it back, and deletes it if it is wrong.</summary>
+    /// <param name="check">See <see cref="IBackupPlace.SaveAsync"/>.</param>
+    public static async Task PublishAsync(
+        IBackupPlace place, string name, Func<Task> upload, Func<Stream, Task>? check, CancellationToken cancellation)
+    {
+        await upload();
+        try
+        {
+            await (check is null ? Task.CompletedTask : VerifyAsync(place, name, check, cancellation));
+        }
+        catch (IOException error) when (error is not WrongContentException)
+        {
+            throw new UnreadFileException(place.AddressOf(name), error);
+        }
+    }
+
+    /// <summary>Reads a file whose saving has failed. Returns true if it is intact, and false if it is wrong or does not exist.</summary>
+    /// <exception cref="IOException">It still cannot be read.</exception>
+    public static async Task<bool> RetryAsync(IBackupPlace place, string name, Func<Stream, Task> check, CancellationToken cancellation)
+    {
+        try
+        {
+            await VerifyAsync(place, name, check, cancellation);
+            return true;
+        }
+        catch (IOException error) when (error is WrongContentException or FileNotFoundException)
+        {
+            return false;
+        }
+    }
+
+    private static async Task VerifyAsync(IBackupPlace place, string name, Func<Stream, Task> check, CancellationToken cancellation)
+    {
+        try
+        {
+            await ReadAsync();
+            return;
+        }
+        catch (WrongContentException)
+        {
+            // The download may have been wrong, and not the file.
+        }
+
+        try
+        {
+            await ReadAsync();
+        }
+        catch (WrongContentException)
+        {
+            await DiscardAsync(place, name, cancellation);
+            throw;
+        }
+
+        async Task ReadAsync()
+        {
+            await using Stream stored = await place.OpenAsync(name, cancellation);
+            await check(stored);
+        }
+    }
+
+    private static async Task DiscardAsync(IBackupPlace place, string name, CancellationToken cancellation)
+    {
+        try
+        {
+            await place.DeleteAsync(name, cancellation);
+        }
+        catch (IOException)
+        {
+            // The caller reports the wrong content.
+        }
+    }
+}
