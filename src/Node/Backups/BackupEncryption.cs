@@ -296,26 +296,3 @@ internal static class Chunks
         yield return (chunk.AsMemory(0, filled), true);
     }
 }
-
-/// <summary>Reads from a stored backup, which may be in a bucket, with a timeout.</summary>
-internal static class StoredBytes
-{
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(1);
-
-    /// <summary>Fills the buffer; returns fewer bytes only where the file ends.</summary>
-    /// <exception cref="IOException">The data did not arrive in time.</exception>
-    public static async Task<int> ReadAsync(Stream stored, Memory<byte> buffer, CancellationToken cancellation)
-    {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        timeout.CancelAfter(ReadTimeout);
-        try
-        {
-            return await stored.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, timeout.Token);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
-        {
-            throw new IOException(
-                $"The backup could not be read completely: {buffer.Length} bytes did not arrive within {ReadTimeout.TotalSeconds:0} s.");
-        }
-    }
-}

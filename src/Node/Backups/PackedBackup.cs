@@ -162,39 +162,15 @@ internal sealed class PackedBackup(string address, ScratchFiles scratch) : IDisp
     }
 
     /// <summary>Returns bytes that were already read from a stream, and then its rest. Does not own that stream.</summary>
-    private sealed class RewoundStream(ReadOnlyMemory<byte> head, Stream rest) : Stream
+    private sealed class RewoundStream(ReadOnlyMemory<byte> head, Stream rest) : ForwardStream
     {
         private ReadOnlyMemory<byte> _head = head;
-
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
 
         public override int Read(byte[] buffer, int offset, int count) =>
             _head.IsEmpty ? rest.Read(buffer, offset, count) : ReadHead(buffer.AsSpan(offset, count));
 
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
             _head.IsEmpty ? rest.ReadAsync(buffer, cancellationToken) : ValueTask.FromResult(ReadHead(buffer.Span));
-
-        public override void Flush()
-        {
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
         private int ReadHead(Span<byte> buffer)
         {

@@ -19,9 +19,6 @@ internal static class S3Connection
 
     private const string MetadataVariable = "AWS_EC2_METADATA_DISABLED";
 
-    /// <summary>Timeout for one part of a large backup. Smaller requests have shorter timeouts.</summary>
-    private static readonly TimeSpan PartTimeout = TimeSpan.FromMinutes(5);
-
     /// <exception cref="IOException">Keys or region are missing.</exception>
     public static AmazonS3Client Open(S3Settings settings, string bucket)
     {
@@ -37,7 +34,6 @@ internal static class S3Connection
         {
             DefaultConfigurationMode = DefaultConfigurationMode.Standard,
             RetryMode = RequestRetryMode.Standard,
-            Timeout = PartTimeout,
             IgnoreConfiguredEndpointUrls = true,
             HttpClientFactory = new S3HttpClients(),
 
@@ -110,7 +106,32 @@ internal static class S3Connection
             // The library follows redirects itself, since it must sign the request again.
             SocketsHttpHandler handler = HttpHandlers.Create();
             handler.AllowAutoRedirect = false;
-            return new HttpClient(handler) { Timeout = PartTimeout };
+
+            // This timeout would end with the headers of an answer, so each request has a deadline instead.
+            return new HttpClient(new WholeAnswers(handler)) { Timeout = Timeout.InfiniteTimeSpan };
+        }
+    }
+}
+
+/// <summary>Receives each answer but a download within its request. The library would read some of them without a deadline.</summary>
+internal sealed class WholeAnswers(HttpMessageHandler inner) : DelegatingHandler(inner)
+{
+    /// <summary>A page of a listing has 1,000 names of up to 1 KiB.</summary>
+    private const int MaxBytes = 16 << 20;
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
+        try
+        {
+            bool isDownload = request.Headers.Contains("Range") && response.IsSuccessStatusCode;
+            await (isDownload ? Task.CompletedTask : response.Content.LoadIntoBufferAsync(MaxBytes, cancellationToken));
+            return response;
+        }
+        catch
+        {
+            response.Dispose();
+            throw;
         }
     }
 }
@@ -118,7 +139,11 @@ internal static class S3Connection
 /// <summary>Endpoint and region of an S3 store. Keys come from the environment or a profile.</summary>
 /// <param name="Endpoint">URL of a compatible store, such as MinIO; null for Amazon S3.</param>
 /// <param name="Region">Region of the bucket; null for the region of the environment or the profile.</param>
-internal sealed record S3Settings(Uri? Endpoint, string? Region);
+internal sealed record S3Settings(Uri? Endpoint, string? Region)
+{
+    /// <summary>Measures the <see cref="S3Deadlines">deadlines</see>.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+}
 
 /// <summary>A bucket, and a folder or file in it: <c>s3://bucket/folder</c>.</summary>
 /// <param name="Path">Path of the folder or file, without slashes at its ends; empty for the bucket itself.</param>

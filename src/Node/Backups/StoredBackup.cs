@@ -121,7 +121,7 @@ internal sealed class StoredBackup(string address, Func<bool, BackupKey?> choose
         using var packed = new PackedBackup(address, scratch) { CheckCopy = CheckCopy };
         try
         {
-            return await use(await packed.OpenAsync(stored, cancellation), RequireComplete);
+            return await use(await packed.OpenAsync(TimedUpload.Limit(stored, TimeProvider.System), cancellation), RequireComplete);
         }
         catch (InvalidDataException error)
         {

@@ -41,6 +41,7 @@ public sealed class S3Environment : IAsyncDisposable
         Server.Fault = _ => null;
         Server.KeepsVersions = false;
         Server.PageSize = 1000;
+        Server.ObeysRanges = Server.SendsTags = true;
         WriteProfile("");
     }
 

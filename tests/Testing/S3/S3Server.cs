@@ -66,6 +66,12 @@ public sealed class S3Server : IAsyncDisposable
     /// <summary>Number of objects on one page of a list.</summary>
     public int PageSize { get; set; } = 1000;
 
+    /// <summary>Whether a download begins at the requested offset. Otherwise it has the whole object.</summary>
+    public bool ObeysRanges { get; set; } = true;
+
+    /// <summary>Whether answers have an ETag.</summary>
+    public bool SendsTags { get; set; } = true;
+
     /// <summary>Returns the fault for a line of <see cref="Requests"/>; null for none.</summary>
     public Func<string, S3Fault?> Fault { get; set; } = _ => null;
 
@@ -87,19 +93,39 @@ public sealed class S3Server : IAsyncDisposable
     {
         using MemoryStream body = new();
         await call.Request.Body.CopyToAsync(body);
-        (int status, byte[] answer) = await AnswerAsync(call.Request, body.ToArray());
-        call.Response.StatusCode = status;
-        call.Response.Headers.ETag = "\"" + Convert.ToHexStringLower(SHA256.HashData(answer))[..32] + "\"";
-        call.Response.ContentLength = answer.Length;
+        S3Fault? fault = Fault(Record(call.Request));
+        await (fault?.Until ?? Task.CompletedTask);
+        (int status, byte[] answer) = Answer(call.Request, body.ToArray(), fault);
+        HttpResponse response = call.Response;
+        response.Headers.Location = fault?.Location;
+        response.Headers.ETag = SendsTags ? "\"" + Convert.ToHexStringLower(SHA256.HashData(answer))[..32] + "\"" : null;
+        if (status == 200 && ObeysRanges && call.Request.GetTypedHeaders().Range?.Ranges.Single().From is { } from)
+        {
+            response.Headers.ContentRange = from < answer.Length ? $"bytes {from}-{answer.Length - 1}/{answer.Length}" : null;
+            (status, answer) = from < answer.Length ? (206, answer[(int)from..]) : S3Text.Error(416, "InvalidRange", "Not satisfiable.");
+        }
+
+        response.StatusCode = status;
+        response.ContentLength = answer.Length;
         if (call.Request.Method != "HEAD" && answer.Length > 0)
         {
-            await call.Response.Body.WriteAsync(answer);
+            await response.Body.WriteAsync(answer.AsMemory(0, Math.Min(answer.Length, fault?.SentBytes ?? int.MaxValue)));
+            await response.Body.FlushAsync();
+        }
+
+        if (fault is { Stall: { } stall })
+        {
+            stall.TrySetResult();
+            await Task.Delay(Timeout.Infinite, call.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    private async Task<(int Status, byte[] Answer)> AnswerAsync(HttpRequest request, byte[] body)
+    private static bool IsSigned(HttpRequest request) =>
+        HeaderOf(request, "Authorization")?.StartsWith($"AWS4-HMAC-SHA256 Credential={KeyId}/", StringComparison.Ordinal) == true;
+
+    private string Record(HttpRequest request)
     {
-        bool isSigned = HeaderOf(request, "Authorization")?.StartsWith($"AWS4-HMAC-SHA256 Credential={KeyId}/", StringComparison.Ordinal) == true;
+        bool isSigned = IsSigned(request);
         string line = $"{(isSigned ? "" : "unsigned ")}{request.Method} {UrlOf(request).PathAndQuery}";
         Requests.Enqueue(line);
         if (isSigned)
@@ -108,8 +134,11 @@ public sealed class S3Server : IAsyncDisposable
             Regions[HeaderOf(request, "Authorization")!.Split('/')[2]] = true;
         }
 
-        S3Fault? fault = Fault(line);
-        await (fault?.Until ?? Task.CompletedTask);
+        return line;
+    }
+
+    private (int Status, byte[] Answer) Answer(HttpRequest request, byte[] body, S3Fault? fault)
+    {
         if (fault is { Body: { } text })
         {
             return (200, Encoding.UTF8.GetBytes(text));
@@ -125,7 +154,7 @@ public sealed class S3Server : IAsyncDisposable
             return S3Text.Error(fault.Status, fault.Code, fault.Message);
         }
 
-        if (!isSigned)
+        if (!IsSigned(request))
         {
             return S3Text.Error(403, "AccessDenied", "Access Denied");
         }
@@ -140,7 +169,7 @@ public sealed class S3Server : IAsyncDisposable
         {
             "GET" or "HEAD" when !path.Contains('/', StringComparison.Ordinal) => List(path, request),
             "GET" or "HEAD" => Files.TryGetValue(path, out byte[]? file)
-                ? (HeaderOf(request, "Range") is null ? 200 : 206, file)
+                ? (200, file)
                 : S3Text.Error(404, "NoSuchKey", "The specified key does not exist."),
             "PUT" or "POST" => Store(path, request, body),
             "DELETE" => Delete(path, request),
@@ -248,6 +277,15 @@ public sealed record S3Fault(int Status = 0, string Code = "", string Message = 
 
     /// <summary>Whether an upload takes effect in spite of the error.</summary>
     public bool IsStored { get; init; }
+
+    /// <summary>The connection is closed after so many bytes of the body.</summary>
+    public int? SentBytes { get; init; }
+
+    /// <summary>If set, it completes after <see cref="SentBytes"/>, and the connection stays open and silent.</summary>
+    public TaskCompletionSource? Stall { get; init; }
+
+    /// <summary>The target of a redirect.</summary>
+    public string? Location { get; init; }
 }
 
 /// <summary>A multipart upload in progress.</summary>

@@ -1,0 +1,110 @@
+using System.Net;
+using System.Xml;
+using Amazon.Runtime;
+using Amazon.S3;
+
+namespace WebEtcd.Node.Backups;
+
+/// <summary>The deadlines of requests to a bucket. Each includes the library's retries and the whole answer.</summary>
+internal static class S3Deadlines
+{
+    /// <summary>For aborting an upload, after a failure or at the end of the process.</summary>
+    public static readonly TimeSpan Cleanup = TimeSpan.FromSeconds(10);
+
+    /// <summary>For listings and deletions.</summary>
+    public static readonly TimeSpan Request = TimeSpan.FromSeconds(30);
+
+    /// <summary>A download has no deadline, but must make progress within this time.</summary>
+    public static readonly TimeSpan Progress = TimeSpan.FromMinutes(1);
+
+    public static readonly TimeSpan Upload = TimeSpan.FromMinutes(5);
+
+    /// <summary>Amazon may need minutes to join the parts of an upload.</summary>
+    public static readonly TimeSpan Join = TimeSpan.FromMinutes(15);
+}
+
+/// <summary>Sends requests to an S3 store, and converts its errors. Its own messages are not used, since they may quote the signed request.</summary>
+/// <param name="address">The address of the file or folder, for error messages.</param>
+internal sealed class S3Calls(S3Address address, S3Settings settings)
+{
+    private const string NoBucket = "NoSuchBucket";
+    private const int MaxCodeCharacters = 50;
+
+    public S3Address Address => address;
+
+    /// <summary>Each request gets a new client, because temporary credentials may have been replaced since the last one.</summary>
+    /// <inheritdoc cref="WaitAsync"/>
+    public async Task<T> SendAsync<T>(Func<AmazonS3Client, CancellationToken, Task<T>> send, TimeSpan deadline, CancellationToken cancellation)
+    {
+        using AmazonS3Client client = S3Connection.Open(settings, address.Bucket);
+        return await WaitAsync(timeout => send(client, timeout), deadline, cancellation);
+    }
+
+    /// <exception cref="FileNotFoundException">There is no such file.</exception>
+    /// <exception cref="IOException">The store refuses the request, or does not answer.</exception>
+    public async Task<T> WaitAsync<T>(Func<CancellationToken, Task<T>> call, TimeSpan deadline, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(deadline, settings.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            return await call(either.Token);
+        }
+        catch (AmazonServiceException error) when (error.StatusCode != 0)
+        {
+            throw error switch
+            {
+                { StatusCode: HttpStatusCode.NotFound, ErrorCode: not (NoBucket or "NoSuchUpload") } =>
+                    new FileNotFoundException($"{address} does not exist."),
+                { ErrorCode: "InvalidObjectState" or "AccessDenied" } => Failure(Explain(error), new UnauthorizedAccessException()),
+                _ => Failure(Explain(error)),
+            };
+        }
+        catch (XmlException)
+        {
+            // The endpoint is not an S3 API. It may be the web console of a store, which has another port.
+            throw Failure("the answer is not from an S3 store");
+        }
+        catch (Exception error) when (error is ArgumentException or FormatException)
+        {
+            // The library follows a redirect only to a host of Amazon.
+            throw Failure("the answer cannot be used; if the store redirects to another host, give that host as the endpoint");
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw Failure("the store does not answer in time");
+        }
+        catch (IOException error)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw Failure($"the connection to the store broke: {error.Message.TrimEnd('.')}");
+        }
+        catch (Exception error) when (error is AmazonServiceException or AmazonClientException or HttpRequestException)
+        {
+            HttpRequestException? cause = error as HttpRequestException ?? error.InnerException as HttpRequestException;
+            throw Failure(cause is null ? "the store cannot be reached" : $"the store cannot be reached: {cause.Message}");
+        }
+    }
+
+    /// <summary>The library's exception is left out, since it would be logged as well.</summary>
+    public IOException Failure(string reason, UnauthorizedAccessException? refusal = null) => new($"{address}: {reason}.", refusal);
+
+    private static string Explain(AmazonServiceException error)
+    {
+        string code = error.ErrorCode is { Length: > 0 and < MaxCodeCharacters } errorCode && errorCode.All(char.IsAsciiLetterOrDigit) ? errorCode : "";
+        string answer = $"the store answers {(int)error.StatusCode}{(code.Length > 0 ? $" ({code})" : "")}";
+        return (error.StatusCode, code) switch
+        {
+            (_, NoBucket) => "there is no such bucket",
+            (_, "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "InvalidToken" or "ExpiredToken") =>
+                $"{answer}: it rejects the credentials",
+            (_, "InvalidObjectState") => $"{answer}: the file is archived; restore it in the store first",
+            (_, "RequestTimeTooSkewed") => $"{answer}: the clock of this machine differs too much from that of the store",
+            (_, "AllAccessDisabled" or "AccountProblem" or "NotSignedUp") => $"{answer}: the account or the bucket is disabled",
+            (_, "QuotaExceeded") => $"{answer}: the quota of the bucket is used up",
+            (HttpStatusCode.Forbidden, "AccessDenied" or "Forbidden" or "") => $"{answer}: the credentials lack the required permission",
+            (HttpStatusCode.MovedPermanently, _) or (_, "AuthorizationHeaderMalformed") => $"{answer}: the bucket is in another region",
+            _ => answer,
+        };
+    }
+}
