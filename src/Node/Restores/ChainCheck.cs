@@ -58,6 +58,8 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     private static IEnumerable<ChainFile> FilesOfEnd(BackupChain chain) =>
         chain.Periods is [.., { } last] ? last.FilesOfEnd : [];
 
+    private static string ExplainRefusedKey(BackupChain chain) => $"chain {chain.Name} is not encrypted, although a key is given";
+
     /// <summary>In the order of their worth. A damaged full backup costs more moments than a damaged piece.</summary>
     private async Task ReadAsync(IEnumerable<BackupChain> chains, CancellationToken deadline)
     {
@@ -81,7 +83,9 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     {
         IReadOnlyList<BackupChain> chains = verdict.Chains;
         string? obstacle = FindObstacle(verdict, latest);
-        List<string> lines = [$"--at latest: {obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files are intact"}"];
+        bool hasDamage = FilesOfEnd(latest.Chain).Any(file => _files.HarmlessDamageOf(file) is not null);
+        string result = obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files {(hasDamage ? "can be used" : "are intact")}";
+        List<string> lines = [$"--at latest: {result}"];
         if (latest.Outcome == LatestOutcome.Unclear)
         {
             lines.AddRange(new RestoreRequest().ChoicesOf(verdict).Select(static choice => $"  {PlaceText.FlagsOf(choice)}"));
@@ -114,15 +118,30 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         return new ChainReport(string.Join('\n', lines), reports.Exists(static report => report.IsRestorable), failure);
     }
 
-    /// <summary>Why <c>--at latest</c> fails or may fail; null if it works.</summary>
+    /// <summary>Why <c>--at latest</c> fails, may fail, or needs other files; null if it works.</summary>
     private string? FindObstacle(ChainVerdict verdict, LatestChoice latest) => latest.Outcome switch
     {
         LatestOutcome.Unclear => "needs --chain, since several clusters have saved changes here",
         LatestOutcome.Incomplete => "fails, since a file is missing",
         LatestOutcome.Forked => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",
-        _ when FilesOfEnd(latest.Chain).Any(file => _files.ProblemOf(file) is not null) => "fails, since a file cannot be used",
+        _ when IsKeyRefused(latest.Chain) => $"fails, since {ExplainRefusedKey(latest.Chain)}",
+        _ when FilesOfEnd(latest.Chain).Any(HasProblem) => ExplainUnusableFile(latest.Chain),
         _ when !FilesOfEnd(latest.Chain).All(_files.IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
         _ => null,
+    };
+
+    private bool HasProblem(ChainFile file) => _files.ProblemOf(file) is not null;
+
+    /// <summary>With a key, a restore refuses files that are not encrypted, because they may be forged.</summary>
+    private bool IsKeyRefused(BackupChain chain) => key is not null && !chain.Last.IsEncrypted;
+
+    /// <summary>Plans as a restore does when it meets such a file.</summary>
+    private string ExplainUnusableFile(BackupChain chain) => RestorePlan.ToEndOf(chain.Periods[^1]).Without(chain, HasProblem) switch
+    {
+        null => "fails, since a file cannot be used",
+        { } other when other.Pieces.Append(other.Base).All(_files.IsChecked) =>
+            $"reaches chain {chain.Name} at {chain.End} with other files, since a file cannot be used",
+        _ => "needs other files, which were not all checked, since a file cannot be used",
     };
 
     private ChainReport Report(PlaceListing place, BackupChain chain)
@@ -151,6 +170,11 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
                 + "because a restore may otherwise still use them");
         }
 
+        if (IsKeyRefused(chain))
+        {
+            lines.Add("  not encrypted: to restore it, omit --key-file");
+        }
+
         string[] harmless = [.. files.Select(_files.HarmlessDamageOf).OfType<string>()];
         lines.AddRange(harmless.Take(MaxNamedFiles).Select(static damage => $"  still usable: {damage}"));
 
@@ -163,6 +187,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 
         string? failure = problems.Length + harmless.Length > 0 ? $"files of chain {chain.Name} are damaged, or belong to another timeline"
             : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? DescribeGap(chain, periods)
+            : IsKeyRefused(chain) ? ExplainRefusedKey(chain)
             : uncheckedCount > 0 ? notChecked
             : null;
         return new ChainReport(string.Join('\n', lines), periods.Count > 0, failure);

@@ -94,6 +94,22 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         }
     }
 
+    /// <summary>Other files may replace a piece that cannot be read. An error of the scratch file is not caught here.</summary>
+    private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<PieceFrame> frames, ChainFile piece, BackupPosition known)
+    {
+        try
+        {
+            return await frames.MoveNextAsync();
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException and not (DamagedPieceException or FileNotFoundException))
+        {
+            throw new UnusableFileException(
+                piece,
+                $"{error.Message} Try again. The last state before this change file is --at {known.Revision}, which lacks all later changes.",
+                error);
+        }
+    }
+
     /// <summary>Returns the marks that the piece has for the known revision and for its own last one.</summary>
     /// <param name="known">The state so far. The piece may begin before it.</param>
     private async Task<(long ShownMs, long EndMs)> ReadAsync(ChainFile piece, BackupPosition known, CancellationToken cancellation)
@@ -101,8 +117,10 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         _tables.BeginPiece();
         (long shownMs, long endMs) = (0, 0);
         var last = new Revision(piece.From.Revision, -1);
-        await foreach (PieceFrame frame in store.ReadAsync(piece, key, cancellation))
+        await using IAsyncEnumerator<PieceFrame> frames = store.ReadAsync(piece, key, cancellation).GetAsyncEnumerator(cancellation);
+        while (await MoveNextAsync(frames, piece, known))
         {
+            PieceFrame frame = frames.Current;
             switch (frame.Kind)
             {
                 case FrameKind.Header:

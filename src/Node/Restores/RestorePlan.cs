@@ -58,4 +58,7 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
 internal sealed class UnusableFileException(ChainFile file, string message, Exception? inner = null) : IOException(message, inner)
 {
     public ChainFile File => file;
+
+    /// <summary>Whether the cause is the full backup of a base, and not the base itself.</summary>
+    public bool IsOfBackup { get; init; }
 }

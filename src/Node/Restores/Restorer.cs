@@ -162,7 +162,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             {
                 RestoreResult result = await FollowPlanAsync(content, chain, next, timeMs, request, target, cancellation);
                 failures.ForEach(failure => remark(
-                    $"{AddressOf(failure.File)} could not be used. The same state was restored from other files."));
+                    $"{AddressOf(failure)} could not be used. The same state was restored from other files."));
                 return result;
             }
             catch (UnusableFileException failure)
@@ -174,14 +174,16 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         throw failures[0];
     }
 
-    private string AddressOf(ChainFile file) => file.Backup is { } backup ? place.AddressOf(backup) : _store.AddressOf(file);
+    private string AddressOf(UnusableFileException failure) =>
+        failure.IsOfBackup ? place.AddressOf(failure.File.Backup!) : _store.AddressOf(failure.File);
 
     private async Task<(IDiskFile File, long MarkMs)> OpenBaseAsync(ChainFile start, bool skipsHashCheck, CancellationToken cancellation)
     {
         IDiskFile? file = null;
+        PieceHeader? header = null;
         try
         {
-            PieceHeader header = await _store.ReadHeaderAsync(start, key, cancellation);
+            header = await _store.ReadHeaderAsync(start, key, cancellation);
             string address = place.AddressOf(start.Backup!);
             await using Stream stored = await place.OpenAsync(start.Backup!, cancellation);
             file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
@@ -197,10 +199,10 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
 
             return (file, header.ToRevisionTimeMs);
         }
-        catch (Exception error) when (error is StorageException or IOException and not FileNotFoundException)
+        catch (Exception error) when (error is StorageException or UnauthorizedAccessException or IOException and not FileNotFoundException)
         {
             file?.Dispose();
-            throw new UnusableFileException(start, error.Message, error);
+            throw new UnusableFileException(start, error.Message, error) { IsOfBackup = header is not null };
         }
     }
 

@@ -40,6 +40,7 @@ public sealed class DamagedBaseTests : IDisposable
         await RunAsync(isUsable ? 0 : 3, "list", Place, "--check=latest");
         string list = await RunAsync(isUsable ? 4 : 3, "list", Place, "--check=all");
         Assert.Contains($"{(isUsable ? "still usable" : "left out")}: {file} is damaged", list, StringComparison.Ordinal);
+        Assert.DoesNotContain("intact", list, StringComparison.Ordinal);
 
         CopyListing compared = await SavedCopies.ReadAsync(new DirectoryPlace(Place), key: null, "", [], Cancellation, Cancellation);
         Assert.Equal(isUsable, compared.Copies.Any(copy => copy.Summary.Revision == revision));

@@ -220,7 +220,42 @@ public sealed partial class RestoreCommandTests : IDisposable
         await File.WriteAllBytesAsync(backups[0], older, Cancellation);
         await File.WriteAllBytesAsync(backups[^1], older, Cancellation);
         Assert.Contains(backups[^1], await RunAsync(4, "list", Place, "--check=latest"), StringComparison.Ordinal);
-        Assert.StartsWith("--at latest: fails", await RunAsync(0, "list", Place), StringComparison.Ordinal);
+        Assert.StartsWith("--at latest: reaches", await RunAsync(0, "list", Place), StringComparison.Ordinal);
+        string restored = await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("target"));
+        Assert.Contains($"{backups[^1]} could not be used", restored, StringComparison.Ordinal);
+
+        await File.WriteAllBytesAsync(backups[0], older[..^512], Cancellation);
+        Assert.StartsWith("--at latest: fails", await RunAsync(3, "list", Place), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restore_names_a_damaged_base_and_not_its_full_backup()
+    {
+        await using (BackedUpNode member = await StartAsync("data"))
+        {
+            await member.PutAsync("key");
+            await member.SettleAsync();
+            await member.TakeFullBackupAsync();
+        }
+
+        string newest = Directory.GetFiles(Place, "*.base", SearchOption.AllDirectories).Max(StringComparer.Ordinal)!;
+        await File.WriteAllTextAsync(newest, "damaged", Cancellation);
+        string restored = await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("target"));
+        Assert.Contains($"{newest} could not be used", restored, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_key_for_an_unencrypted_chain_fails_the_check_as_it_fails_the_restore()
+    {
+        await (await StartAsync("data")).StopAsync();
+        await File.WriteAllTextAsync(PathOf("key"), new string('k', 40), Cancellation);
+        string key = $"--key-file={PathOf("key")}";
+
+        await RunAsync(1, "restore", Place, "--at=latest", key, "--data-dir", PathOf("target"));
+        Assert.Contains("is not encrypted", await RunAsync(4, "list", Place, "--check=latest", key), StringComparison.Ordinal);
+        await RunAsync(4, "list", Place, "--check=all", key);
+        Assert.Contains("omit --key-file", await RunAsync(0, "list", Place, key), StringComparison.Ordinal);
+        await RunAsync(0, "list", Place, "--check=all");
     }
 
     private static string ClusterOf(string output) => Assert.Single(ClusterId().Matches(output)).Groups[1].Value;
