@@ -25,21 +25,33 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
     private readonly FrameSpool _spool = new(scratch.Create());
     private long _nextSpaceCheck;
 
+    /// <summary>Whether a part of a piece has been applied. No other piece can go on from there.</summary>
+    private bool _isInPiece;
+
     /// <inheritdoc cref="TableReplay.IsExact"/>
     public bool AreTablesExact => _tables.IsExact;
 
     /// <summary>Reads and checks the pieces. The result is valid until this object is disposed.</summary>
     /// <param name="baseMarkMs">The <see cref="ChainLink">mark</see> of the full backup's last revision.</param>
-    public async Task<RestoredState> ReadAsync(string description, long baseMarkMs, CancellationToken cancellation)
+    public async Task<RestoredState> ReadAsync(PiecePath path, string description, long baseMarkMs, CancellationToken cancellation)
     {
         long baseCompaction = backup.Tables().ScheduledCompactRevision;
         (ChainFile known, long knownMarkMs) = (plan.Base, baseMarkMs);
-        foreach (ChainFile piece in plan.Pieces)
+        while (path.TakeNext() is { } piece)
         {
             (long ShownMs, long EndMs) marks;
             try
             {
                 marks = await ReadAsync(piece, known.To, cancellation);
+            }
+            catch (FileNotFoundException) when (!_isInPiece)
+            {
+                if (!await path.TryReplaceAsync(piece, known.To, cancellation))
+                {
+                    throw;
+                }
+
+                continue;
             }
             catch (Exception error) when (error is DamagedPieceException or InvalidProtocolBufferException)
             {
@@ -120,6 +132,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         await using IAsyncEnumerator<PieceFrame> frames = store.ReadAsync(piece, key, cancellation).GetAsyncEnumerator(cancellation);
         while (await MoveNextAsync(frames, piece, known))
         {
+            _isInPiece = true;
             PieceFrame frame = frames.Current;
             switch (frame.Kind)
             {
@@ -147,6 +160,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
             throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: it ends with revision {last.Main}.");
         }
 
+        _isInPiece = false;
         return (shownMs, endMs);
     }
 

@@ -10,8 +10,9 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
     /// <summary>Changes of leases and users are restored up to this index of the old log.</summary>
     public ulong MaxIndex { get; init; } = ulong.MaxValue;
 
-    /// <summary>The plan for the last state of a period.</summary>
-    public static RestorePlan ToEndOf(CoveredPeriod period) => Of(period, period.End.Revision, long.MaxValue, period.End.Index, period.End.Index);
+    /// <summary>The plan for the last state of a period. A piece that replaces one of its pieces may end later.</summary>
+    public static RestorePlan ToEndOf(CoveredPeriod period) =>
+        Of(period, period.End.Revision, long.MaxValue, period.End.Index, maxIndex: period.End.Index);
 
     /// <summary>The plan for the revision that was current at a time.</summary>
     public static RestorePlan ToTime(CoveredPeriod period, long revision, long timeMs)

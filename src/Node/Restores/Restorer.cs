@@ -19,7 +19,7 @@ namespace WebEtcd.Node.Restores;
 /// <param name="remark">Receives what the user should know about the choices.</param>
 internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles scratch, TimeProvider time, Action<string> remark)
 {
-    /// <summary>A cluster that still runs may merge the listed pieces.</summary>
+    /// <summary>A cluster that still runs may prune all files that lead to the target.</summary>
     private const int MaxAttempts = 3;
 
     private readonly ChainStore _store = new(place);
@@ -39,6 +39,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     public async Task<RestoreResult> RestoreAsync(RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
     {
         RestoreMoment moment = request.At ?? throw new ArgumentException("The request has no moment.", nameof(request));
+        using var opened = new OpenedBase();
         for (int attempt = 1; ; attempt++)
         {
             try
@@ -51,17 +52,17 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                     var finder = new RestorePointFinder(
                         _store, key, Rules, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
                     RestorePlan plan = await finder.PlanAsync(content, chains, moment, cancellation);
-                    return await RestoreAsync(content, plan, timeMs: 0, request, target, cancellation);
+                    return await RestoreAsync(content, plan, opened, timeMs: 0, request, target, cancellation);
                 }
 
                 ChainVerdict verdict = await content.CompareAsync(place, key, chains, cancellation);
                 CoveredPeriod period = ChooseLatest(content, verdict, request, request.Chain.Length > 0 ? null : FoundersOf(target)).Periods[^1];
                 RestoreRequest exact = request with { At = new RestoreMoment(period.End.Revision) { Index = period.End.Index } };
-                return await RestoreAsync(content, RestorePlan.ToEndOf(period), period.End.TimeMs, exact, target, cancellation);
+                return await RestoreAsync(content, RestorePlan.ToEndOf(period), opened, period.End.TimeMs, exact, target, cancellation);
             }
             catch (FileNotFoundException) when (attempt < MaxAttempts)
             {
-                // The next listing shows the file that has replaced the missing one.
+                // The next listing shows another full backup, a new target for latest, or a gap.
             }
             catch (InvalidProtocolBufferException error)
             {
@@ -152,15 +153,28 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
 
     /// <summary>Members may have saved the same changes twice, and each has full backups. So other files may replace a damaged one.</summary>
     private async Task<RestoreResult> RestoreAsync(
-        PlaceListing content, RestorePlan plan, long timeMs, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+        PlaceListing content,
+        RestorePlan plan,
+        OpenedBase opened,
+        long timeMs,
+        RestoreRequest request,
+        RestoreTarget target,
+        CancellationToken cancellation)
     {
         BackupChain chain = content.Chains.First(chain => chain.Id == plan.Base.Chain);
         List<UnusableFileException> failures = [];
-        for (RestorePlan? next = plan; next is not null; next = plan.Without(chain, file => failures.Exists(failure => failure.File == file)))
+        for (RestorePlan? next = plan; next is not null; next = plan.Without(chain, IsUnusable))
         {
             try
             {
-                RestoreResult result = await FollowPlanAsync(content, chain, next, timeMs, request, target, cancellation);
+                ChainFile start = next.Base;
+                (IDiskFile file, long markMs) = await opened.GetAsync(start, () => OpenBaseAsync(start, request.SkipsHashCheck, cancellation));
+                using var replay = new ChainReplay(_store, key, next, new BackupReader(file), scratch, Rules);
+                var path = new PiecePath(_store, next, IsUnusable);
+                RestoredState state = await replay.ReadAsync(path, $"revision {next.Revision} of chain {chain.Name}", markMs, cancellation);
+                ExplainTables(replay);
+                state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
+                RestoreResult result = await WriteAsync(content, chain, start.Backup!, state, request with { Chain = chain.Name }, target);
                 failures.ForEach(failure => remark(
                     $"{AddressOf(failure)} could not be used. The same state was restored from other files."));
                 return result;
@@ -172,6 +186,8 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         }
 
         throw failures[0];
+
+        bool IsUnusable(ChainFile file) => failures.Exists(failure => failure.File == file);
     }
 
     private string AddressOf(UnusableFileException failure) =>
@@ -206,22 +222,14 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         }
     }
 
-    private async Task<RestoreResult> FollowPlanAsync(
-        PlaceListing content, BackupChain chain, RestorePlan plan, long timeMs, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    private void ExplainTables(ChainReplay replay)
     {
-        (IDiskFile opened, long markMs) = await OpenBaseAsync(plan.Base, request.SkipsHashCheck, cancellation);
-        using IDiskFile file = opened;
-        using var replay = new ChainReplay(_store, key, plan, new BackupReader(file), scratch, Rules);
-        RestoredState state = await replay.ReadAsync($"revision {plan.Revision} of chain {chain.Name}", markMs, cancellation);
         if (!replay.AreTablesExact)
         {
             remark("The member that saved this point in time had restarted or fallen behind. "
                 + "The keys are exact, but the users and the compacted revision may be from an earlier time, "
                 + "and there may be additional leases.");
         }
-
-        state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
-        return await WriteAsync(content, chain, plan.Base.Backup!, state, request with { Chain = chain.Name }, target);
     }
 
     /// <param name="request">Its moment and its chain mean the same on every host.</param>
@@ -275,6 +283,31 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                     + $"so it uses their --bump-revision {choice.Bump}. If you are restoring all members again, "
                     + $"use --bump-revision {choice.SafeBump} instead.");
                 break;
+        }
+    }
+
+    /// <summary>The full backup that was opened last. A new plan with the same base does not download it again.</summary>
+    private sealed class OpenedBase : IDisposable
+    {
+        private (ChainFile Base, IDiskFile File, long MarkMs)? _opened;
+
+        public async Task<(IDiskFile File, long MarkMs)> GetAsync(ChainFile start, Func<Task<(IDiskFile, long)>> openAsync)
+        {
+            if (_opened?.Base != start)
+            {
+                // The disk may have space for only one copy.
+                Dispose();
+                (IDiskFile file, long markMs) = await openAsync();
+                _opened = (start, file, markMs);
+            }
+
+            return (_opened.Value.File, _opened.Value.MarkMs);
+        }
+
+        public void Dispose()
+        {
+            _opened?.File.Dispose();
+            _opened = null;
         }
     }
 }

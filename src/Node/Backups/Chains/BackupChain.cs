@@ -57,6 +57,25 @@ internal sealed class BackupChain
     public IReadOnlyList<CoveredPeriod> PeriodsWithout(Predicate<ChainFile> isUnusable) =>
         FindPeriods(Array.FindAll(_bases, file => !isUnusable(file)), Array.FindAll(_pieces, file => !isUnusable(file)));
 
+    /// <summary>The pieces that lead from one index to another, with or without a base; null if there is a hole.</summary>
+    public IReadOnlyList<ChainFile>? FindPath(ulong fromIndex, ulong toIndex, Predicate<ChainFile> isUnusable)
+    {
+        ChainFile[] usable = Array.FindAll(_pieces, piece => !isUnusable(piece));
+        List<ChainFile> path = [];
+        int next = 0;
+        for (ulong index = fromIndex; index < toIndex; index = path[^1].To.Index)
+        {
+            if (TakeLongest(usable, index, ref next) is not { } piece)
+            {
+                return null;
+            }
+
+            path.Add(piece);
+        }
+
+        return path;
+    }
+
     /// <summary>
     /// The files at whose end no piece begins. A position includes the time of its writer, so if two timelines have written to the chain,
     /// each has such a file.
