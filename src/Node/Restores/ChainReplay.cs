@@ -25,21 +25,33 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
     private readonly FrameSpool _spool = new(scratch.Create());
     private long _nextSpaceCheck;
 
+    /// <summary>Whether a part of a piece has been applied. No other piece can go on from there.</summary>
+    private bool _isInPiece;
+
     /// <inheritdoc cref="TableReplay.IsExact"/>
     public bool AreTablesExact => _tables.IsExact;
 
     /// <summary>Reads and checks the pieces. The result is valid until this object is disposed.</summary>
     /// <param name="baseMarkMs">The <see cref="ChainLink">mark</see> of the full backup's last revision.</param>
-    public async Task<RestoredState> ReadAsync(string description, long baseMarkMs, CancellationToken cancellation)
+    public async Task<RestoredState> ReadAsync(PiecePath path, string description, long baseMarkMs, CancellationToken cancellation)
     {
         long baseCompaction = backup.Tables().ScheduledCompactRevision;
         (ChainFile known, long knownMarkMs) = (plan.Base, baseMarkMs);
-        foreach (ChainFile piece in plan.Pieces)
+        while (path.TakeNext() is { } piece)
         {
             (long ShownMs, long EndMs) marks;
             try
             {
                 marks = await ReadAsync(piece, known.To, cancellation);
+            }
+            catch (FileNotFoundException) when (!_isInPiece)
+            {
+                if (!await path.TryReplaceAsync(piece, known.To, cancellation))
+                {
+                    throw;
+                }
+
+                continue;
             }
             catch (Exception error) when (error is DamagedPieceException or InvalidProtocolBufferException)
             {
@@ -94,6 +106,22 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         }
     }
 
+    /// <summary>Other files may replace a piece that cannot be read. An error of the scratch file is not caught here.</summary>
+    private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<PieceFrame> frames, ChainFile piece, BackupPosition known)
+    {
+        try
+        {
+            return await frames.MoveNextAsync();
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException and not (DamagedPieceException or FileNotFoundException))
+        {
+            throw new UnusableFileException(
+                piece,
+                $"{error.Message} Try again. The last state before this change file is --at {known.Revision}, which lacks all later changes.",
+                error);
+        }
+    }
+
     /// <summary>Returns the marks that the piece has for the known revision and for its own last one.</summary>
     /// <param name="known">The state so far. The piece may begin before it.</param>
     private async Task<(long ShownMs, long EndMs)> ReadAsync(ChainFile piece, BackupPosition known, CancellationToken cancellation)
@@ -101,8 +129,11 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         _tables.BeginPiece();
         (long shownMs, long endMs) = (0, 0);
         var last = new Revision(piece.From.Revision, -1);
-        await foreach (PieceFrame frame in store.ReadAsync(piece, key, cancellation))
+        await using IAsyncEnumerator<PieceFrame> frames = store.ReadAsync(piece, key, cancellation).GetAsyncEnumerator(cancellation);
+        while (await MoveNextAsync(frames, piece, known))
         {
+            _isInPiece = true;
+            PieceFrame frame = frames.Current;
             switch (frame.Kind)
             {
                 case FrameKind.Header:
@@ -129,6 +160,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
             throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: it ends with revision {last.Main}.");
         }
 
+        _isInPiece = false;
         return (shownMs, endMs);
     }
 

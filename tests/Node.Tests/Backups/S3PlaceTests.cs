@@ -101,11 +101,51 @@ public sealed class S3PlaceTests : IDisposable
         _server.PageSize = 1000;
     }
 
+    [Theory]
+    [InlineData("", "is not a listing")]
+    [InlineData("<html><body>Back soon</body></html>", "is not a listing")]
+    [InlineData("<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>", "gives no token")]
+    [InlineData("<R><IsTruncated>true</IsTruncated><NextContinuationToken>same</NextContinuationToken></R>", "gives no token")]
+    public async Task An_answer_that_is_no_whole_listing_is_an_error(string body, string words)
+    {
+        _server.Fault = _ => new S3Fault { Body = body };
+        IOException error = await Assert.ThrowsAsync<IOException>(() => _place.ListAsync(default).Soon());
+        Assert.Contains(words, error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("<IsTruncated>false</IsTruncated>", 0)]
+    [InlineData("<Name>bucket</Name>", 0)]
+    [InlineData("<Contents><Key>some/folder/a.db</Key></Contents>", 1)]
+    public async Task A_listing_may_lack_optional_fields(string fields, int count)
+    {
+        _server.Fault = _ => new S3Fault { Body = $"<ListBucketResult>{fields}</ListBucketResult>" };
+        Assert.Equal(count, (await _place.ListAsync(default)).Count);
+    }
+
+    [Fact]
+    public async Task A_file_stays_unless_two_reads_show_wrong_content()
+    {
+        Exception wrong = new WrongContentException("wrong");
+        await SaveAsync("intact.db", [1], Throwing(wrong));
+        await Assert.ThrowsAsync<UnreadFileException>(() => SaveAsync("broken.db", [1], Throwing(new IOException())));
+        await Assert.ThrowsAsync<UnreadFileException>(() => SaveAsync("unsure.db", [1], Throwing(wrong, new IOException())));
+        await Assert.ThrowsAsync<OperationCanceledException>(() => SaveAsync("stopped.db", [1], Throwing(new OperationCanceledException())));
+        await Assert.ThrowsAsync<WrongContentException>(() => SaveAsync("wrong.db", [1], Throwing(wrong, wrong)));
+        Assert.Equal(["broken.db", "intact.db", "stopped.db", "unsure.db"], (await _place.ListAsync(default)).Select(file => file.Name));
+
+        static Func<Stream, Task> Throwing(params Exception[] errors)
+        {
+            Queue<Exception> remaining = new(errors);
+            return _ => remaining.TryDequeue(out Exception? error) ? Task.FromException(error) : Task.CompletedTask;
+        }
+    }
+
     [Fact]
     public async Task A_failed_backup_leaves_no_file()
     {
         byte[] content = new byte[LargeBytes];
-        await Assert.ThrowsAsync<InvalidDataException>(() => SaveAsync("a.db", content, _ => throw new InvalidDataException()));
+        await Assert.ThrowsAsync<WrongContentException>(() => SaveAsync("a.db", content, _ => throw new WrongContentException("wrong")));
         Assert.Empty(_server.Files);
 
         _server.Fault = line => line.Contains("partNumber=2", StringComparison.Ordinal) ? new S3Fault(403, "AccessDenied") : null;
