@@ -81,17 +81,18 @@ internal static class HttpBuffers
     /// responses wait, the request is aborted.
     /// </summary>
     /// <returns>Null for a small response.</returns>
-    public static async ValueTask<HeldBytes?> ReserveAsync(HttpContext http, long payloadBytes, CancellationToken cancellation)
+    public static ValueTask<HeldBytes?> ReserveAsync(HttpContext http, long payloadBytes, CancellationToken cancellation)
     {
         ClientBuffers buffers = MemoryOf(http).Responses;
-        if (!NeedsReserve(payloadBytes, buffers))
-        {
-            return null;
-        }
+        return NeedsReserve(payloadBytes, buffers) ? ReserveAsync(buffers, payloadBytes, http.Abort, cancellation) : default;
+    }
 
+    /// <param name="end">Ends the stream if its client stalls while other responses wait.</param>
+    public static async ValueTask<HeldBytes?> ReserveAsync(ClientBuffers buffers, long payloadBytes, Action end, CancellationToken cancellation)
+    {
         long bytes = payloadBytes * WholeResponses.CopiesAsJson;
         await buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
-        return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(http.Abort));
+        return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(end));
     }
 
     /// <summary>Makes the only response of a request, and holds its memory until the request ends.</summary>

@@ -69,7 +69,7 @@ public sealed class HubTokenTests
 
         Assert.True(await batches.MoveNextAsync().AsTask().Soon());
         WatchBatch end = batches.Current;
-        Assert.Equal((true, end.Revision + 1, 0), (end.Canceled, end.CompactRevision, end.Events.Count));
+        Assert.Equal((true, end.Revision + 1, 0), (end.Canceled, end.CompactRevision, end.Events.Count()));
         Assert.False(await batches.MoveNextAsync().AsTask().Soon());
     }
 

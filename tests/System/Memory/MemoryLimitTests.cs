@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
@@ -12,8 +10,6 @@ public sealed class MemoryLimitTests : ClusterTest
 {
     private const int Large = MemoryLoads.LargeBytes;
 
-    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
-
     [Fact]
     public async Task A_thousand_stalled_watchers_share_large_events_and_lose_none()
     {
@@ -23,11 +19,11 @@ public sealed class MemoryLimitTests : ClusterTest
         using EtcdStream late = member.Client.Open("etcdserverpb.Watch/Watch", cluster.Ended);
         await late.SendAsync(MemoryLoads.WatchOf(0));
         await loads.StallWatchesAsync(1000, static _ => 0);
-        await UntilMetricAsync(member, "etcd_debugging_mvcc_watcher_total", watchers => watchers == 1001);
+        await MemberMetrics.UntilAsync(member, "etcd_debugging_mvcc_watcher_total", watchers => watchers == 1001);
 
         List<long> revisions = await loads.OverwriteAsync(clients: 1, Large, count: 30);
         Assert.Equal(30, revisions.Count);
-        Assert.InRange(await MetricAsync(member, Used("events")), Large, 8 * Large);
+        Assert.InRange(await MemberMetrics.ReadAsync(member, MemberMetrics.Used("events")), Large, 8 * Large);
 
         List<long> seen = [];
         while (seen.Count < revisions.Count)
@@ -38,9 +34,9 @@ public sealed class MemoryLimitTests : ClusterTest
         }
 
         Assert.Equal(revisions, seen);
-        Assert.Equal(1001, await MetricAsync(member, "etcd_debugging_mvcc_watcher_total"));
+        Assert.Equal(1001, await MemberMetrics.ReadAsync(member, "etcd_debugging_mvcc_watcher_total"));
         loads.Dispose();
-        await UntilReleasedAsync(member);
+        await MemberMetrics.UntilReleasedAsync(member);
     }
 
     [Fact]
@@ -54,14 +50,14 @@ public sealed class MemoryLimitTests : ClusterTest
         await loads.OverwriteAsync(clients: 2, Large, count: 80);
 
         cluster.Network![leader.Name, follower.Name].BytesPerSecond = 2_000_000;
-        double sentBefore = await MetricAsync(leader, "etcd_network_peer_sent_bytes_total");
+        double sentBefore = await MemberMetrics.ReadAsync(leader, "etcd_network_peer_sent_bytes_total");
         cluster.Launch(follower);
-        await UntilMetricAsync(leader, "etcd_network_peer_sent_bytes_total", bytes => bytes > sentBefore + (2 * Large));
+        await MemberMetrics.UntilAsync(leader, "etcd_network_peer_sent_bytes_total", bytes => bytes > sentBefore + (2 * Large));
 
         // More than the whole heap of 192 MiB.
         List<long> revisions = await loads.OverwriteAsync(clients: 4, Large, count: 220);
         Assert.InRange(revisions.Count, 200, 220);
-        Assert.InRange(await MetricAsync(leader, Used("log")), 0, 40 * Large);
+        Assert.InRange(await MemberMetrics.ReadAsync(leader, MemberMetrics.Used("log")), 0, 40 * Large);
 
         cluster.Network.Heal();
         await cluster.WaitAppliedAsync(revisions.Max());
@@ -154,7 +150,7 @@ public sealed class MemoryLimitTests : ClusterTest
             using var loads = new MemoryLoads(target);
             await monitor.WatchAsync(mix.RunAsync(target, loads, random));
             loads.Dispose();
-            await monitor.WatchAsync(UntilReleasedAsync(target));
+            await monitor.WatchAsync(MemberMetrics.UntilReleasedAsync(target));
             await monitor.WatchAsync(mix.AdmitLateCrowdAsync(target));
             ClusterMember killed = cluster.Members[random.Next(cluster.Members.Count)];
             await killed.KillAsync();
@@ -217,28 +213,5 @@ public sealed class MemoryLimitTests : ClusterTest
 
         // Busy processors must not cause elections.
         return new ClusterOptions { Size = size, Flags = [$"--memory-limit={mebibytes}MiB", $"--election-timeout={(size > 1 ? 2000 : 1000)}"] };
-    }
-
-    /// <summary>Fails if a share has lost bytes for ever.</summary>
-    private static async Task UntilReleasedAsync(ClusterMember member)
-    {
-        foreach (string share in (string[])["requests", "writes", "peers", "responses", "events"])
-        {
-            await UntilMetricAsync(member, Used(share), bytes => bytes == 0);
-        }
-    }
-
-    private static string Used(string share) => $"webetcd_memory_share_used_bytes{{share=\"{share}\"}}";
-
-    private static Task UntilMetricAsync(ClusterMember member, string name, Func<double, bool> holds) =>
-        Eventually.TrueAsync($"the expected value of {name}", async () => holds(await MetricAsync(member, name)));
-
-    /// <summary>The sum of all samples whose name and labels begin with the text.</summary>
-    private static async Task<double> MetricAsync(ClusterMember member, string name)
-    {
-        string page = await member.Process.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative), Cancellation);
-        Assert.Contains(name.Split('{')[0], page, StringComparison.Ordinal);
-        return Regex.Matches(page, $@"^{Regex.Escape(name)}\S* (\S+)$", RegexOptions.Multiline)
-            .Sum(sample => double.Parse(sample.Groups[1].Value, CultureInfo.InvariantCulture));
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization;
 using Google.Protobuf;
 using Microsoft.AspNetCore.SignalR;
 using WebEtcd.Node.Memory;
@@ -38,22 +39,26 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     {
         string user = await HubAccess.CheckAsync(Http);
         bool isRoot = await HubAccess.IsRootAsync(Http);
-        EventMessage MessageOf(ClusterEvent item) => EventMessage.Of(isRoot ? item : item with { Text = item.TextForAll() });
         using StreamSlot slot = TakeSlot();
         using ClusterSubscription subscription = observer.Subscribe();
-        IReadOnlyList<ClusterEvent> recent = subscription.Initial.RecentEvents;
+        HubOutput output = new(Context, Http);
         EventCursor cursor = new();
-        yield return new EventBatch([.. recent.Where(cursor.TryPass).Select(MessageOf)], 0);
+        ClusterEvent[] events = [.. subscription.Initial.RecentEvents.Where(cursor.TryPass)];
+        using (await output.ReserveAsync(EventBatch.SizeOf(events), cancellation))
+        {
+            yield return EventBatch.Of(events, 0, isRoot);
+        }
+
         await foreach (ClusterChange change in subscription.Changes.WithCancellation(cancellation))
         {
+            // The initial state and the first change may contain the same event.
+            events = [.. change.Events.Where(cursor.TryPass)];
+            using HeldBytes? held = await output.ReserveAsync(EventBatch.SizeOf(events), cancellation);
             await HubAccess.CheckAgainAsync(Http, user);
             isRoot = isRoot && !HubAccess.LacksRootRole(Http, user);
-
-            // The initial state and the first change may contain the same event.
-            EventMessage[] newEvents = [.. change.Events.Where(cursor.TryPass).Select(MessageOf)];
-            if (newEvents.Length > 0 || change.Skipped > 0)
+            if (events.Length > 0 || change.Skipped > 0)
             {
-                yield return new EventBatch(newEvents, change.Skipped);
+                yield return EventBatch.Of(events, change.Skipped, isRoot);
             }
         }
     }
@@ -92,20 +97,14 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
 
         using StreamSlot slot = TakeSlot();
         await using IWatchSession session = OpenSession(cancellation);
-        await using CancellationTokenRegistration onEvicted = session.Evicted.Register(Context.Abort);
+        HubOutput output = new(Context, Http);
+        await using CancellationTokenRegistration onEvicted = session.Evicted.Register(output.Abort);
         await CreateWatchAsync(session, create, cancellation);
-        while (await ReadAsync(session, cancellation) is { } response)
+        while (await ReadAsync(session, output, cancellation) is (WatchBatch batch, long size))
         {
-            long size = HttpBuffers.SizeOf(response);
-            if (size * WholeResponses.CopiesAsJson > HttpBuffers.MemoryOf(Http).Budget.WorkBytes)
-            {
-                yield return WatchBatch.TooLarge(response);
-                yield break;
-            }
-
-            using HeldBytes? held = await HttpBuffers.ReserveAsync(Http, size, cancellation);
-            yield return WatchBatch.Of(response);
-            if (response.Canceled)
+            using HeldBytes? held = await output.ReserveAsync(size, cancellation);
+            yield return batch;
+            if (batch.Canceled)
             {
                 yield break;
             }
@@ -124,9 +123,10 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         }
     }
 
-    /// <summary>Returns null at the end of the stream.</summary>
+    /// <summary>Returns null at the end of the stream. The caller gets no response, because its variables live on while it is idle.</summary>
     /// <exception cref="HubException">The server has ended the stream. SignalR passes on the message of no other exception.</exception>
-    private static async ValueTask<WatchResponse?> ReadAsync(IWatchSession session, CancellationToken cancellation)
+    private static async ValueTask<(WatchBatch Batch, long Size)?> ReadAsync(
+        IWatchSession session, HubOutput output, CancellationToken cancellation)
     {
         try
         {
@@ -134,7 +134,8 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
             {
                 if (session.Responses.TryRead(out WatchResponse? response))
                 {
-                    return response;
+                    long size = HttpBuffers.SizeOf(response);
+                    return output.Fits(size) ? (WatchBatch.Of(response), size) : (WatchBatch.TooLarge(response), 0);
                 }
             }
 
@@ -180,7 +181,17 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
 
 /// <param name="Events">The events, oldest first.</param>
 /// <param name="Skipped">Number of events that the client lost because it read too slowly.</param>
-internal sealed record EventBatch(IReadOnlyList<EventMessage> Events, long Skipped);
+internal sealed record EventBatch(IEnumerable<EventMessage> Events, long Skipped)
+{
+    /// <summary>The names and numbers of an event, as JSON.</summary>
+    private const int FieldBytes = 256;
+
+    public static EventBatch Of(ClusterEvent[] events, long skipped, bool isRoot) => new(
+        new SentOnce<EventMessage>(events.Select(item => EventMessage.Of(isRoot ? item : item with { Text = item.TextForAll() }))),
+        skipped);
+
+    public static long SizeOf(ClusterEvent[] events) => events.Sum(static item => (long)item.Text.Length + FieldBytes);
+}
 
 /// <summary>Metrics of all members at one time.</summary>
 /// <param name="ServingMemberId">ID of the member that sends the metrics, in hexadecimal.</param>
@@ -198,7 +209,8 @@ internal sealed record MetricsMessage(string ClusterId, string ServingMemberId, 
 /// <param name="Created">True in the first item, which confirms that the watch has begun.</param>
 /// <param name="Canceled">True in the last item, if the server has ended the watch.</param>
 /// <param name="CompactRevision">The first revision that can be watched, if the watch has ended because its revision was compacted.</param>
-internal sealed record WatchBatch(long Revision, bool Created, bool Canceled, string? CancelReason, long CompactRevision, IReadOnlyList<WatchEventMessage> Events)
+internal sealed record WatchBatch(
+    long Revision, bool Created, bool Canceled, string? CancelReason, long CompactRevision, IEnumerable<WatchEventMessage> Events)
 {
     public static WatchBatch Of(WatchResponse response) => new(
         response.Header?.Revision ?? 0,
@@ -206,7 +218,7 @@ internal sealed record WatchBatch(long Revision, bool Created, bool Canceled, st
         response.Canceled,
         response.CancelReason.Length > 0 ? response.CancelReason : null,
         response.CompactRevision,
-        [.. response.Events.Select(WatchEventMessage.Of)]);
+        new SentOnce<WatchEventMessage>(response.Events.Select(WatchEventMessage.Of)));
 
     /// <summary>Ends a watch as compacted, after which its client reads the keys again. The hub cannot send a message in pieces.</summary>
     public static WatchBatch TooLarge(WatchResponse response) => new(
@@ -222,12 +234,19 @@ internal sealed record WatchBatch(long Revision, bool Created, bool Canceled, st
 /// <param name="Key">The key in base64.</param>
 /// <param name="Value">The value in base64; empty for a deletion.</param>
 /// <param name="Lease">ID of the lease in hexadecimal; null for none.</param>
-internal sealed record WatchEventMessage(string Type, string Key, string Value, long CreateRevision, long ModRevision, long Version, string? Lease)
+internal sealed record WatchEventMessage(
+    string Type,
+    [property: JsonConverter(typeof(SegmentedBase64Converter))] ReadOnlyMemory<byte> Key,
+    [property: JsonConverter(typeof(SegmentedBase64Converter))] ReadOnlyMemory<byte> Value,
+    long CreateRevision,
+    long ModRevision,
+    long Version,
+    string? Lease)
 {
     public static WatchEventMessage Of(Event change) => new(
         change.Type == Event.Types.EventType.Delete ? "DELETE" : "PUT",
-        change.Kv.Key.ToBase64(),
-        change.Kv.Value.ToBase64(),
+        change.Kv.Key.Memory,
+        change.Kv.Value.Memory,
         change.Kv.CreateRevision,
         change.Kv.ModRevision,
         change.Kv.Version,

@@ -19,7 +19,6 @@ public static class ClusterHubEndpoints
 
     // Enough for any real key and range end in base64, although etcd allows 1.5 MiB.
     private const long MaxRequestBytes = 256 * 1024;
-    private const long BufferBytes = 1 << 20;
 
     /// <summary>Adds SignalR with the JSON protocol. The host provides <c>IClusterObserver</c>, <c>IWatchService</c> and <c>ICallerService</c>.</summary>
     public static IServiceCollection AddClusterHub(this IServiceCollection services)
@@ -52,8 +51,8 @@ public static class ClusterHubEndpoints
         app.MapHub<ClusterHub>(Path, options =>
         {
             options.Transports = HttpTransportType.WebSockets | HttpTransportType.ServerSentEvents | HttpTransportType.LongPolling;
-            options.ApplicationMaxBufferSize = BufferBytes;
-            options.TransportMaxBufferSize = BufferBytes;
+            options.ApplicationMaxBufferSize = HubOutput.BufferBytes;
+            options.TransportMaxBufferSize = HubOutput.BufferBytes;
         });
     }
 
