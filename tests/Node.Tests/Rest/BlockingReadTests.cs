@@ -95,18 +95,66 @@ public sealed class BlockingReadTests : IAsyncDisposable
         Assert.Equal((status, 5), (answer.Status, answer.Revision));
     }
 
-    [Fact]
-    public async Task The_compacted_revision_waits_and_the_one_before_it_does_not()
+    /// <summary>The key was written at revision 2, and revision 4 is compacted.</summary>
+    [Theory]
+    [InlineData("keys/a?after=1", false)]
+    [InlineData("keys/a?after=2", true)]
+    [InlineData("keys/a?after=3", false)]
+    [InlineData("keys/a?after=4", true)]
+    [InlineData("keys/a?prefix&after=2", false)]
+    [InlineData("keys/a?prefix&after=3", false)]
+    [InlineData("keys/a?prefix&after=4", true)]
+    public async Task Before_the_compacted_revision_only_the_revision_of_a_single_key_waits(string target, bool waits)
     {
         await StartAsync();
         await PutAsync("a", "1");
-        long compacted = await PutAsync("other", "1");
-        await _node.Keys.CompactAsync(new CompactionRequest { Revision = compacted, Physical = true }, _root);
+        await PutAsync("other", "1");
+        await CompactAsync(await PutAsync("other", "2"));
 
-        Assert.Equal(new Answer(200, compacted, "1"), await GetAsync($"keys/a?wait=300&after={compacted - 1}"));
+        Task<Answer> read = waits ? await BeginAsync($"{target}&wait=300") : GetAsync($"{target}&wait=300");
+        long revision = waits ? await PutAsync("a", "2") : 4;
 
-        Task<Answer> read = await BeginAsync($"keys/a?wait=300&after={compacted}");
-        Assert.Equal(new Answer(200, await PutAsync("a", "2"), "2"), await read);
+        Assert.Equal((200, revision), ((await read).Status, (await read).Revision));
+    }
+
+    [Theory]
+    [InlineData(false, 200)]
+    [InlineData(true, 404)]
+    public async Task A_change_or_a_deletion_before_a_compaction_is_not_waited_for(bool isDeleted, int status)
+    {
+        await StartAsync();
+        long seen = await PutAsync("a", "1");
+        await (isDeleted ? DeleteAsync("a") : PutAsync("a", "2"));
+        await CompactAsync(await PutAsync("other", "1"));
+
+        Assert.Equal(status, (await GetAsync($"keys/a?wait=300&after={seen}")).Status);
+    }
+
+    /// <summary>The key a has revision 3, and the store has revision 4.</summary>
+    [Theory]
+    [InlineData("keys/a?", "\"2\"", false)]
+    [InlineData("keys/a?", "W/\"2\", \"9-gzip\"", false)]
+    [InlineData("keys/a?", "\"3\"", true)]
+    [InlineData("keys/a?", "\"2\", \"3\"", true)]
+    [InlineData("keys/a?", "*", true)]
+    [InlineData("keys/a?", "\"foreign\"", true)]
+    [InlineData("keys/a?", "\"2\", \"foreign\"", true)]
+    [InlineData("keys/a?after=3&", "\"2\"", true)]
+    [InlineData("keys/a?after=4&", "\"2\"", true)]
+    [InlineData("keys/a?prefix&", "\"2\"", true)]
+    [InlineData("keys/missing?", "\"2\"", true)]
+    public async Task Without_after_a_read_of_a_key_does_not_wait_if_its_tags_are_outdated(string target, string tags, bool waits)
+    {
+        await StartAsync();
+        await PutAsync("a", "1");
+        await PutAsync("a", "2");
+        await PutAsync("other", "1");
+        (string, string) header = ("If-None-Match", tags);
+
+        Task<Answer> read = waits ? await BeginAsync($"{target}wait=300", header) : GetAsync($"{target}wait=300", header);
+        long revision = waits ? await PutAsync(target.Split('/', '?')[1], "3") : 4;
+
+        Assert.Equal(revision, (await read).Revision);
     }
 
     [Theory]
@@ -301,6 +349,9 @@ public sealed class BlockingReadTests : IAsyncDisposable
 
     private async Task<long> PutAsync(string key, string value) =>
         (await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes(key), Value = AuthNode.Bytes(value) }, _root)).Header.Revision;
+
+    private async Task CompactAsync(long revision) =>
+        await _node.Keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, _root);
 
     private async Task<long> DeleteAsync(string key) =>
         (await _node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes(key) }, _root)).Header.Revision;

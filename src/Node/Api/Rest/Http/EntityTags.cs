@@ -52,6 +52,9 @@ internal sealed record EntityTags(bool IsAny, IReadOnlyList<long> Revisions)
 
     public bool Contains(long revision) => IsAny || Revisions.Contains(revision);
 
+    /// <summary>Whether the client is known to have another value. A tag of another server says nothing about that.</summary>
+    public bool NamesOnlyOtherRevisions(long revision) => !Contains(revision) && !Contains(NoRevision);
+
     private static long RevisionOf(ReadOnlySpan<char> tag)
     {
         int dash = tag.IndexOf('-');

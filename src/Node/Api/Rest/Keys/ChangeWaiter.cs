@@ -20,7 +20,7 @@ internal sealed class ChangeWaiter(
     public async Task WaitAsync(RestCall call, ReadWait wait)
     {
         using CancellationTokenSource end = new(wait.Time, time);
-        if (await FindStartAsync(call, wait.After) is not { } start || wait.Time == TimeSpan.Zero)
+        if (await FindStartAsync(call, wait) is not { } start || wait.Time == TimeSpan.Zero)
         {
             return;
         }
@@ -48,12 +48,26 @@ internal sealed class ChangeWaiter(
     private static void Cancel(object? source) => ((CancellationTokenSource)source!).Cancel();
 
     /// <summary>Checks the caller's permission, and returns the first revision to watch; null if the read must not wait.</summary>
-    private async ValueTask<long?> FindStartAsync(RestCall call, long? after)
+    private async ValueTask<long?> FindStartAsync(RestCall call, ReadWait wait)
     {
         // Linearizable, or a lagging member would take a revision that the client got from another member for a future one.
         RangeResponse probe = await keys.RangeAsync(WatchStart.ProbeOf(call), call.Context);
         long current = probe.Header.Revision;
-        long seen = after ?? current;
+        if (!call.IsPrefix && probe.Kvs is [{ } key])
+        {
+            // The probe shows that the key is unchanged, so the history up to now is not needed, and may be compacted.
+            if (wait.After == key.ModRevision)
+            {
+                return current + 1;
+            }
+
+            if (wait.After is null && wait.KnownTags?.NamesOnlyOtherRevisions(key.ModRevision) == true)
+            {
+                return null;
+            }
+        }
+
+        long seen = wait.After ?? current;
         bool hasChanged = probe.Kvs is [{ } first] && first.ModRevision > seen;
         return hasChanged || seen > current || seen < changes.CompactRevision ? null : seen + 1;
     }
@@ -100,6 +114,9 @@ internal sealed class ChangeWaiter(
 internal sealed record ReadWait(TimeSpan Time, long? After)
 {
     public const int MaxSeconds = 300;
+
+    /// <summary>The tags in <c>If-None-Match</c> of a read of one key.</summary>
+    public EntityTags? KnownTags { get; init; }
 
     /// <summary>Returns null for a plain read.</summary>
     /// <exception cref="ProblemException">A parameter is invalid.</exception>

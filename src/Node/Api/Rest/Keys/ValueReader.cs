@@ -22,7 +22,7 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
         var noneMatch = EntityTags.Parse("If-None-Match", headers.IfNoneMatch);
         if (ReadWait.Of(call.Query) is { } wait)
         {
-            await waiter.WaitAsync(call, wait);
+            await waiter.WaitAsync(call, wait with { KnownTags = noneMatch });
         }
 
         RangeRequest request = new() { Key = ByteString.CopyFrom(call.Key), Revision = await revisions.ReadAsync(call) ?? 0 };
