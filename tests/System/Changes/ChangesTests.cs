@@ -89,6 +89,39 @@ public sealed class ChangesTests(KeysNode node) : IClassFixture<KeysNode>
     }
 
     [Fact]
+    public async Task Polls_as_the_reference_describes_them_get_each_change_once_during_writes()
+    {
+        string reference = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "rest-api.md"));
+        Assert.Contains("pass the **first** page's `revision` plus one as `from`", reference, StringComparison.Ordinal);
+        static long RevisionOf(JsonElement item) => item.GetProperty("revision").GetInt64();
+        List<long> written = [], polled = [];
+        async Task WriteAsync() => written.Add(RevisionOf((await node.Client.PutAsync($"/keys/poll/{written.Count % 3}", "v")).Ok().Json));
+        for (int i = 0; i < 30; i++)
+        {
+            await WriteAsync();
+        }
+
+        // A write follows each page but the last of its poll, so the polls get shorter until one has a single page.
+        for (long from = 1, before = -1; polled.Count > before;)
+        {
+            before = polled.Count;
+            string target = $"/changes/poll/?prefix&limit=3&from={from}";
+            JsonElement page = (await node.Client.GetAsync(target)).Ok().Json;
+            from = RevisionOf(page) + 1;
+            polled.AddRange(page.GetProperty("changes").EnumerateArray().Select(RevisionOf));
+            while (page.TryGetProperty("next", out JsonElement cursor))
+            {
+                await WriteAsync();
+                page = (await node.Client.GetAsync($"{target}&cursor={cursor}")).Ok().Json;
+                polled.AddRange(page.GetProperty("changes").EnumerateArray().Select(RevisionOf));
+            }
+        }
+
+        Assert.InRange(written.Count, 31, 60);
+        Assert.Equal(written, polled.Order());
+    }
+
+    [Fact]
     public async Task A_stream_of_changes_has_their_origins()
     {
         (await node.Client.PutAsync("/keys/flow/a", "1", ("User-Agent", "first"))).Ok();
