@@ -117,6 +117,9 @@ internal static class TlsPort
 /// </summary>
 internal static class TlsShutdown
 {
+    /// <summary>A writer that is completed with an error drops its bytes.</summary>
+    private static readonly IOException Closed = new("the TLS connection is closed");
+
     /// <summary>Sends the closing message after the last response. Belongs after the TLS middleware.</summary>
     public static async Task SendAsync(ConnectionContext connection, ConnectionDelegate next)
     {
@@ -129,6 +132,9 @@ internal static class TlsShutdown
             if (connection.Features.Get<ISslStreamFeature>()?.SslStream is { } stream)
             {
                 await ShutdownAsync(stream);
+
+                // An aborted response can leave bytes in this writer. Kestrel would try to send them now, and log an error.
+                await connection.Transport.Output.CompleteAsync(Closed);
             }
         }
     }
