@@ -176,6 +176,9 @@ public sealed class BlockingReadTests : IAsyncDisposable
 
     [Theory]
     [InlineData("keys/a?wait=301", "'wait' must be an integer from 0 to 300")]
+    [InlineData("keys/a?wait=30s", "'wait' must be an integer from 0 to 300: the number of seconds, without a unit.")]
+    [InlineData("watch/a?timeout=30s", "the number of seconds, without a unit.")]
+    [InlineData("keys/a?wait=300&after=1s", "'after' must be an integer from 0.")]
     [InlineData("keys/a?wait", "'wait' must be an integer")]
     [InlineData("keys/a?wait=true", "'wait' must be an integer")]
     [InlineData("keys/a?wait=300&after=", "'after' must be an integer")]

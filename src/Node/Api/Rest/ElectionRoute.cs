@@ -66,7 +66,7 @@ internal sealed class ElectionRoute(
 
     private async Task StreamAsync(RestCall call, ulong? after)
     {
-        long? seconds = call.Query.GetNumber("timeout", 1, KeyWatcher.MaxTimeoutSeconds);
+        long? seconds = call.Query.GetSeconds("timeout", 1, KeyWatcher.MaxTimeoutSeconds);
         KeyWatcher.SetHeaders(call.Http.Response);
         if (HttpMethods.IsHead(call.Http.Request.Method))
         {

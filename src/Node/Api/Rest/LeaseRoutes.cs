@@ -77,7 +77,7 @@ internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
 
     private async Task GrantAsync(RestCall call)
     {
-        long ttl = call.Query.GetNumber("ttl", 1, long.MaxValue)
+        long ttl = call.Query.GetSeconds("ttl", 1, long.MaxValue)
             ?? throw QueryParameters.Invalid("ttl", $"is missing: give the seconds, as in {UndecodedPath.Root}/leases?ttl=60");
         LeaseGrantResponse granted = await leases.GrantAsync(new LeaseGrantRequest { TTL = ttl }, call.Context);
         await JsonResponse.WriteAsync(call.Http, new LeaseBody(QueueKey.Hex(granted.ID), granted.TTL, granted.TTL));

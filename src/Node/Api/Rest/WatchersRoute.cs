@@ -116,7 +116,7 @@ internal sealed class WatchersRoute(IClientInspector inspector) : IRestRoutes
             return ofWait is null ? query : throw QueryParameters.Invalid(ofWait, "needs 'revision'");
         }
 
-        long seconds = parameters.GetNumber("timeout", 0, MaxTimeoutSeconds) ?? DefaultTimeoutSeconds;
+        long seconds = parameters.GetSeconds("timeout", 0, MaxTimeoutSeconds) ?? DefaultTimeoutSeconds;
         return query with
         {
             Revision = revision,

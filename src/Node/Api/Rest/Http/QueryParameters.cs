@@ -52,7 +52,14 @@ internal sealed class QueryParameters
     };
 
     /// <summary>Reads an integer within limits; null if the parameter is missing.</summary>
-    public long? GetNumber(string name, long min, long max)
+    public long? GetNumber(string name, long min, long max) => GetNumber(name, min, max, unit: "");
+
+    /// <summary>Reads a duration in whole seconds; null if the parameter is missing.</summary>
+    public long? GetSeconds(string name, long min, long max) => GetNumber(name, min, max, ": the number of seconds, without a unit");
+
+    public static ProblemException Invalid(string name, string reason) => new(400, "bad_parameter", $"The parameter '{name}' {reason}.");
+
+    private long? GetNumber(string name, long min, long max, string unit)
     {
         if (GetText(name) is not { } text)
         {
@@ -61,10 +68,8 @@ internal sealed class QueryParameters
 
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) && number >= min && number <= max
             ? number
-            : throw Invalid(name, max == long.MaxValue ? $"must be an integer from {min}" : $"must be an integer from {min} to {max}");
+            : throw Invalid(name, $"must be an integer from {min}{(max == long.MaxValue ? "" : $" to {max}")}{unit}");
     }
-
-    public static ProblemException Invalid(string name, string reason) => new(400, "bad_parameter", $"The parameter '{name}' {reason}.");
 }
 
 /// <summary>Decodes text with <c>%XX</c>, as in URLs, to bytes.</summary>

@@ -123,7 +123,7 @@ internal sealed record ReadWait(TimeSpan Time, long? After)
     public static ReadWait? Of(QueryParameters query)
     {
         long? after = query.GetNumber("after", 0, long.MaxValue);
-        if (query.GetNumber("wait", 0, MaxSeconds) is not { } seconds)
+        if (query.GetSeconds("wait", 0, MaxSeconds) is not { } seconds)
         {
             return after is null ? null : throw QueryParameters.Invalid("after", "needs 'wait', the most seconds to wait for a change");
         }

@@ -23,7 +23,7 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
     /// <param name="writerFor">Returns the function that writes an event; null to skip the event.</param>
     public async Task StreamAsync(RestCall call, CallContext caller, WatchStart start, Func<Event, Action<Utf8JsonWriter>?> writerFor)
     {
-        long? seconds = call.Query.GetNumber("timeout", 1, MaxTimeoutSeconds);
+        long? seconds = call.Query.GetSeconds("timeout", 1, MaxTimeoutSeconds);
         if (HttpMethods.IsHead(call.Http.Request.Method))
         {
             SetHeaders(call.Http.Response);

@@ -80,7 +80,7 @@ internal sealed record PutLease(long Id, long TtlSeconds)
 {
     public static async ValueTask<PutLease> CreateAsync(RestCall call, ILeaseService leases)
     {
-        long? ttl = call.Query.GetNumber("ttl", 1, long.MaxValue);
+        long? ttl = call.Query.GetSeconds("ttl", 1, long.MaxValue);
         if (call.Query.GetText("lease") is { } id)
         {
             return ttl is null ? new PutLease(LeaseText.Parse(id), 0) : throw QueryParameters.Invalid("ttl", "creates a new lease; use either 'ttl' or 'lease'");
