@@ -34,6 +34,12 @@ internal static class ConfigFile
         foreach (YamlEntry entry in entries)
         {
             string name = entry.Name.Text ?? "";
+            if (IsNamed(entry, "discovery-config") && entry.Value.Entries is { } discovery && !discovery.Any(AsksForDiscovery))
+            {
+                // Some installers write this section with empty values into every file.
+                continue;
+            }
+
             if (!DocumentOptions.IsSection(name))
             {
                 values.Add(ValueOf(path, "", entry));
@@ -52,6 +58,14 @@ internal static class ConfigFile
             .Select(value => $"{value.Place} has characters that are not UTF-8; save the file as UTF-8."));
         return values;
     }
+
+    private static bool IsNamed(YamlEntry entry, string name) => name.Equals(entry.Name.Text, StringComparison.OrdinalIgnoreCase);
+
+    private static bool AsksForDiscovery(YamlEntry entry) => IsNamed(entry, "client")
+        ? entry.Value.Entries?.Any(AsksForDiscovery) == true
+        : (IsNamed(entry, "token") || IsNamed(entry, "endpoints")) && !IsEmpty(entry.Value);
+
+    private static bool IsEmpty(YamlValue value) => value.IsNull || (value.Items?.All(IsEmpty) ?? value.Text is "");
 
     private static DocumentValue ValueOf(string path, string section, YamlEntry entry)
     {

@@ -17,7 +17,7 @@ internal static partial class ConfigFileAdvice
         [
             .. FlagName().Matches(message)
                 .Select(match => match.Value)
-                .Where(KnownOptions.AllowsNoValue.ContainsKey)
+                .Where(name => name != "config-file" && KnownOptions.AllowsNoValue.ContainsKey(name))
                 .Except(options.Effective().Where(option => option.Origin == OptionOrigin.File).Select(option => option.Name))
                 .Select(name => LineOf(name, "true")),
         ];

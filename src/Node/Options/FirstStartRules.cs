@@ -8,6 +8,10 @@ namespace WebEtcd.Node.Options;
 /// </summary>
 internal static class FirstStartRules
 {
+    private const string DnsReplacement =
+        " To find three members by DNS, give --join https://NAME:2380 --cluster-size 3, where NAME resolves to all their addresses."
+        + " Clients can keep their SRV records.";
+
     /// <summary>Returns an error message for each broken rule. Blocks while names are resolved.</summary>
     public static IEnumerable<string> Check(NodeOptions options, PeerUrlMatcher matcher)
     {
@@ -43,6 +47,7 @@ internal static class FirstStartRules
     public static string? FindDiscoveryProblem(NodeOptions options) => options.Cluster.DiscoverySettings is { Count: > 0 } places
         ? $"{string.Join(" and ", places)}: Discovery is not supported, and this member has no data that names its cluster. "
             + "Remove that setting: only --initial-cluster or --join can find the other members."
+            + (options.Cluster.AsksForDnsDiscovery ? DnsReplacement : "")
         : null;
 
     private static string Join(IEnumerable<Uri> urls) => string.Join(',', UrlText.Of(urls));

@@ -77,6 +77,9 @@ internal sealed class ClusterOptions
 
     /// <summary>The places of the settings that ask for etcd's discovery, for messages.</summary>
     public IReadOnlyList<string> DiscoverySettings { get; set; } = [];
+
+    /// <summary>Whether one of these settings asks for discovery by DNS SRV records.</summary>
+    public bool AsksForDnsDiscovery { get; set; }
 }
 
 /// <summary>One peer URL of a member in --initial-cluster. A member with several URLs has several of these.</summary>

@@ -125,6 +125,7 @@ internal static class NodeOptionsParser
                 if (flag.AsksForDiscovery)
                 {
                     cluster.DiscoverySettings = [.. cluster.DiscoverySettings, value.Place];
+                    cluster.AsksForDnsDiscovery |= flag.Name == "discovery-srv";
                 }
             }
         }

@@ -61,14 +61,37 @@ public sealed class EtcdSetupTests : IDisposable
     [InlineData("--discovery-srv=cluster.invalid", "")]
     [InlineData("--discovery-endpoints=http://d --initial-cluster=default=http://localhost:2380", "")]
     [InlineData("--discovery-token=t --join=http://127.0.0.1:7 --cluster-size=3", "")]
+    [InlineData("--config-file=f", "discovery-srv: cluster.invalid")]
     [InlineData("--config-file=f", "discovery-config: {token: a}")]
+    [InlineData("--config-file=f", "discovery-config: {token: '', Endpoints: ['', 'http://d']}")]
+    [InlineData("--config-file=f", "discovery-config: {token: '', client: {endpoints: ['http://d']}}")]
+    [InlineData("--config-file=f", "discovery-config: {client: {endpoints: 'http://d'}}")]
+    [InlineData("--config-file=f", "discovery-config: http://d")]
     public void Discovery_is_a_warning_and_a_problem_for_a_first_start(string flags, string file)
     {
         NodeOptionsResult result = Parse(flags, file);
 
         Assert.Contains(result.Warnings, warning => warning.Contains("Discovery is not supported", StringComparison.Ordinal));
-        Assert.Contains("--initial-cluster or --join", FirstStartRules.FindDiscoveryProblem(result.Options!), StringComparison.Ordinal);
+        string problem = ConfigFileAdvice.AddTo(FirstStartRules.FindDiscoveryProblem(result.Options!)!, result.Options!);
+        Assert.Contains("--initial-cluster or --join", problem, StringComparison.Ordinal);
+        Assert.DoesNotContain("config-file: ", problem, StringComparison.Ordinal);
+        Assert.Equal(
+            (flags + file).Contains("discovery-srv", StringComparison.Ordinal),
+            problem.Contains("--join https://NAME:2380 --cluster-size 3", StringComparison.Ordinal));
         Assert.Null(FirstStartRules.FindDiscoveryProblem(Parse("--discovery-srv= --discovery-fallback=exit").Options!));
+    }
+
+    [Theory]
+    [InlineData("discovery-config: {}")]
+    [InlineData("discovery-config:\n  token: ''")]
+    [InlineData("Discovery-Config: {token: null, endpoints: []}")]
+    [InlineData("discovery-config: {token: '', client: {endpoints: [''], dial-timeout: 2000000000, secure: {cert: a}}}")]
+    public void A_discovery_section_without_a_token_or_endpoints_asks_for_nothing(string file)
+    {
+        NodeOptionsResult result = Parse("--config-file=f", file);
+
+        Assert.Empty(result.Warnings);
+        Assert.Null(FirstStartRules.FindDiscoveryProblem(result.Options!));
     }
 
     [Fact]
