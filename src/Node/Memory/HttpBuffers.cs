@@ -23,7 +23,7 @@ internal static class HttpBuffers
     public const int MaxUnannouncedBytes = 60 * 1024;
 
     /// <summary>The names and numbers of an event, as JSON.</summary>
-    public const int EventTextBytes = 128;
+    private const int EventTextBytes = 128;
 
     private static readonly Lazy<ClientMemory> WithoutNode = new(ClientMemory.CreateDefault);
 
@@ -76,25 +76,6 @@ internal static class HttpBuffers
         }
     }
 
-    /// <summary>
-    /// Takes the memory for sending events, however long that takes. Dispose the result when they are sent. If the client stalls while other
-    /// responses wait, the request is aborted.
-    /// </summary>
-    /// <returns>Null for a small response.</returns>
-    public static ValueTask<HeldBytes?> ReserveAsync(HttpContext http, long payloadBytes, CancellationToken cancellation)
-    {
-        ClientBuffers buffers = MemoryOf(http).Responses;
-        return NeedsReserve(payloadBytes, buffers) ? ReserveAsync(buffers, payloadBytes, http.Abort, cancellation) : default;
-    }
-
-    /// <param name="end">Ends the stream if its client stalls while other responses wait.</param>
-    public static async ValueTask<HeldBytes?> ReserveAsync(ClientBuffers buffers, long payloadBytes, Action end, CancellationToken cancellation)
-    {
-        long bytes = payloadBytes * WholeResponses.CopiesAsJson;
-        await buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
-        return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(end));
-    }
-
     /// <summary>Makes the only response of a request, and holds its memory until the request ends.</summary>
     /// <param name="isRead">Whether the call may be repeated; see <see cref="WholeResponses.AdmitAsync"/>.</param>
     /// <exception cref="EtcdException">There was no memory in time.</exception>
@@ -143,16 +124,15 @@ internal static class HttpBuffers
     /// <summary>Call it when the client has taken a piece of a response that is held, so that it does not count as stalled.</summary>
     public static void MarkProgress(HttpContext http) => http.Features.Get<HeldBytes>()?.MarkProgress();
 
-    /// <summary>While memory is tight, even modest events wait for it, because thousands of streams may send one at the same time.</summary>
-    public static bool NeedsReserve(long size, ClientBuffers buffers) => size > (buffers.IsTight ? ClientMemory.SmallBytes : MaxUncountedBytes);
+    /// <summary>While memory is tight, even modest events are sent in pieces, because thousands of streams may send one at the same time.</summary>
+    public static bool NeedsPieces(WatchResponse response, ClientBuffers buffers) =>
+        SizeOf(response) > (buffers.IsTight ? ClientMemory.SmallBytes : MaxUncountedBytes);
+
+    /// <summary>While memory is tight, a piece is so small that it needs nothing of the share. So no stream waits for another.</summary>
+    public static int PieceBytesOf(ClientBuffers buffers) => buffers.IsTight ? ClientMemory.SmallBytes : EventBatchBytes;
 
     /// <summary>The size of a response by which its text is counted: many small events need more than their keys and values.</summary>
     public static long SizeOf(WatchResponse response) => response.PayloadBytes + ((long)response.Events.Count * EventTextBytes);
-
-    /// <summary>Like <see cref="SizeOf"/>, for the largest piece of a response whose pieces end with the event that fills a batch.</summary>
-    public static long PieceSizeOf(WatchResponse response) => SizeOf(response) is <= EventBatchBytes and long size
-        ? size
-        : Math.Min(SizeOf(response), EventBatchBytes + response.Events.Max(static change => change.PayloadBytes));
 
     private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, ReadResult read, long bytes, string peer, CancellationToken cancellation)
     {

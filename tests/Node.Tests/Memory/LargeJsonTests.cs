@@ -99,7 +99,7 @@ public sealed class LargeJsonTests
         {
             await http.Response.BodyWriter.FlushAsync(Cancellation);
             http.Abort();
-            EventWriter events = new(http.Response.BodyWriter, default, EventWriter.GetWriter);
+            EventWriter events = new(http.Response.BodyWriter, default, EventWriter.WithValue);
             Event put = new() { Kv = new KeyValue { ModRevision = 1, Value = ByteString.CopyFrom(new byte[10_000]) } };
             failure.SetResult(Record.Exception(() => events.WriteEvents([put])));
         });

@@ -69,6 +69,47 @@ public sealed class StreamMemoryTests : ClusterTest
         }
     });
 
+    /// <summary>The hub and gzip cannot send pieces.</summary>
+    [Theory]
+    [InlineData(StreamKind.Grpc)]
+    [InlineData(StreamKind.Gateway)]
+    [InlineData(StreamKind.RestWatch)]
+    public Task Slow_readers_of_different_large_values_are_not_ended(StreamKind kind) => RunAsync(async () =>
+    {
+        // A value takes longer than a stall may last, and together the values exceed the share for events.
+        const int Rounds = 3;
+        async Task<bool> ReadAsync(int number)
+        {
+            StreamClient client = await OpenAsync(kind, $"f{number}");
+            Task<bool> received = client.ReceiveAsync(Rounds, Large, number == 0 ? int.MaxValue : 300_000);
+            for (int round = 0; round < Rounds; round++)
+            {
+                await WriteAsync($"f{number}", 1, Large);
+            }
+
+            return await received;
+        }
+
+        Assert.DoesNotContain(false, await Task.WhenAll(Enumerable.Range(0, 18).Select(ReadAsync)));
+    });
+
+    [Theory]
+    [InlineData(StreamKind.Grpc)]
+    [InlineData(StreamKind.Gateway)]
+    [InlineData(StreamKind.RestWatch)]
+    public Task A_reading_client_does_not_wait_for_a_hundred_that_never_read(StreamKind kind) => RunAsync(async () =>
+    {
+        await OpenCrowdAsync(kind, 100);
+        StreamClient reading = await OpenAsync(kind, "f");
+        for (int round = 0; round < 2; round++)
+        {
+            await WriteAsync("f", 1, Large);
+            Assert.True(await reading.ReceiveAsync(1, Large));
+        }
+
+        Assert.Equal(0, await MemberMetrics.ReadAsync(_member, "webetcd_memory_share_delayed_total{share=\"responses\"}"));
+    });
+
     [Theory]
     [MemberData(nameof(HubKinds))]
     public Task Hub_clients_that_never_read_give_way_to_one_that_does(StreamKind kind) => RunAsync(async () =>

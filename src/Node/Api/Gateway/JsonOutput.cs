@@ -17,7 +17,7 @@ namespace WebEtcd.Node.Api.Gateway;
 /// Key-value pairs are encoded without temporary objects, because large ranges and watch events consist of them. A comma follows each member and element;
 /// the closing bracket replaces the last comma. Not thread-safe.
 /// </summary>
-internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
+internal sealed class JsonOutput : IKeyValueVisitor, IBufferWriter<byte>, IDisposable
 {
     private const int InitialBytes = 4096;
     private const int MaxReusedBytes = 256 * 1024;
@@ -66,6 +66,16 @@ internal sealed class JsonOutput : IKeyValueVisitor, IDisposable
     }
 
     public void Clear() => _length = 0;
+
+    public Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        EnsureSpace(Math.Max(1, sizeHint));
+        return _buffer.AsMemory(_length);
+    }
+
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public void Advance(int count) => _length += count;
 
     public void WriteByte(byte value)
     {

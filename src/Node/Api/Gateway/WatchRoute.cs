@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Threading.Channels;
 using Google.Protobuf.Reflection;
 using WebEtcd.Node.Api.Grpc;
@@ -70,9 +71,7 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         {
             if (await SendSmallAsync(responses, exchange, buffers, cancellation) is { } large)
             {
-                // Pieces cost a second pass over the events, so a response that needs little of the share is written whole.
-                bool isWhole = large.Events.Count == 1 || HttpBuffers.SizeOf(large) <= buffers.Share.LimitBytes / 16;
-                await (isWhole ? SendWholeAsync(large, exchange, cancellation) : SendPiecesAsync(session, large, exchange, cancellation));
+                await SendPiecesAsync(session, large, exchange, buffers, cancellation);
 
                 // The variable lives on while the stream is idle.
                 large = null;
@@ -89,7 +88,7 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         WatchResponse? large = null;
         while (output.Written.Length < batchBytes && responses.TryRead(out WatchResponse? response))
         {
-            if (HttpBuffers.NeedsReserve(HttpBuffers.SizeOf(response), buffers))
+            if (HttpBuffers.NeedsPieces(response, buffers))
             {
                 large = response;
                 break;
@@ -112,61 +111,58 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
         return large;
     }
 
-    /// <summary>Each stream needs its own copy as text, so it waits for that memory.</summary>
-    private static async Task SendWholeAsync(WatchResponse response, StreamExchange exchange, CancellationToken cancellation)
+    /// <summary>A client that reads slowly holds only one piece, and each piece counts as its progress.</summary>
+    private static async Task SendPiecesAsync(
+        IWatchSession session, WatchResponse response, StreamExchange exchange, ClientBuffers buffers, CancellationToken cancellation)
     {
-        using HeldBytes? held = await HttpBuffers.ReserveAsync(exchange.Http, HttpBuffers.SizeOf(response), cancellation);
-        using var output = JsonOutput.Rent();
-        exchange.Write(output, response);
-        await exchange.Output.SendAsync(output.WrittenMemory, cancellation);
-    }
-
-    /// <summary>Writes the text twice, because its length must be known before its first byte is sent.</summary>
-    private static async Task SendPiecesAsync(IWatchSession session, WatchResponse response, StreamExchange exchange, CancellationToken cancellation)
-    {
-        using HeldBytes? held = await HttpBuffers.ReserveAsync(exchange.Http, HttpBuffers.PieceSizeOf(response), cancellation);
-        using var output = JsonOutput.Rent();
-        void MarkProgress()
+        // The length must be known before the first byte is sent. Only a modest response may make its events keep their text.
+        IEnumerable<TextPart> parts = PartsOf(response, usesCache: HttpBuffers.SizeOf(response) <= buffers.Share.LimitBytes / 16);
+        long messageBytes = 0;
+        foreach (TextPart part in parts)
         {
-            held?.MarkProgress();
+            messageBytes += part.Encoding == PartEncoding.Base64 ? Base64.GetMaxEncodedToUtf8Length(part.Bytes.Length) : part.Bytes.Length;
             session.MarkProgress();
         }
 
-        long messageBytes = 0;
-        for (int next = 0; next < response.Events.Count; messageBytes += output.Written.Length)
-        {
-            next = WritePiece(output, response, next);
-            MarkProgress();
-        }
-
         exchange.Count?.CountSent(response);
-        for (int next = 0; next < response.Events.Count;)
+        using TextPieces pieces = new(parts);
+        for (long remaining = messageBytes; remaining > 0;)
         {
-            next = WritePiece(output, response, next);
-            await exchange.Output.SendPartAsync(output.WrittenMemory, messageBytes, cancellation);
-            MarkProgress();
+            using var piece = JsonOutput.Rent();
+            int bytes = pieces.WriteNext(piece, HttpBuffers.PieceBytesOf(buffers));
+            remaining -= bytes;
+            ValueTask send = exchange.Output.SendPartAsync(piece.WrittenMemory, messageBytes, cancellation);
+            await buffers.CountUntilSent(send, bytes, send.IsCompleted ? null : exchange.Http.Abort);
+            session.MarkProgress();
         }
     }
 
-    /// <summary>Replaces the output with the piece that begins at an event. Returns the first event of the next piece.</summary>
-    private static int WritePiece(JsonOutput output, WatchResponse response, int next)
+    private static IEnumerable<TextPart> PartsOf(WatchResponse response, bool usesCache)
     {
-        output.Clear();
-        if (next == 0)
+        // The events have the highest field number, so they come last.
+        using var text = JsonOutput.Rent();
+        text.WriteRaw("{\"result\":"u8);
+        text.BeginMessage(WatchResponseParts.WithoutEvents(response));
+        text.WriteRaw("\"events\":["u8);
+        yield return new TextPart(text.WrittenMemory);
+        for (int i = 0; i < response.Events.Count; i++)
         {
-            // The events have the highest field number, so they come last.
-            output.WriteRaw("{\"result\":"u8);
-            output.BeginMessage(WatchResponseParts.WithoutEvents(response));
-            output.WriteRaw("\"events\":["u8);
-        }
+            EventOutline outline = new(response.Events[i], showsText: false);
+            text.Clear();
+            if (usesCache)
+            {
+                text.WriteMessage(outline.Event);
+            }
+            else
+            {
+                text.WriteWithoutCache(outline.Event);
+            }
 
-        do
-        {
-            output.WriteWithoutCache(response.Events[next++]);
-            output.WriteRaw(next < response.Events.Count ? ","u8 : "]}}"u8);
+            text.WriteRaw(i < response.Events.Count - 1 ? ","u8 : "]}}"u8);
+            foreach (TextPart part in outline.Fill(text.WrittenMemory))
+            {
+                yield return part;
+            }
         }
-        while (next < response.Events.Count && output.Written.Length < HttpBuffers.EventBatchBytes);
-
-        return next;
     }
 }

@@ -22,8 +22,18 @@ internal sealed class HubOutput(HubCallerContext caller, HttpContext http)
 
     /// <summary>Takes the memory for an item, however long that takes. If the client stalls while others wait, its connection is aborted.</summary>
     /// <returns>Null for a small item.</returns>
-    public ValueTask<HeldBytes?> ReserveAsync(long size, CancellationToken cancellation) =>
-        size <= ClientMemory.SmallBytes ? default : HttpBuffers.ReserveAsync(_memory.Responses, size, Abort, cancellation);
+    public async ValueTask<HeldBytes?> ReserveAsync(long size, CancellationToken cancellation)
+    {
+        if (size <= ClientMemory.SmallBytes)
+        {
+            return null;
+        }
+
+        ClientBuffers buffers = _memory.Responses;
+        long bytes = size * WholeResponses.CopiesAsJson;
+        await buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
+        return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(Abort));
+    }
 
     /// <summary>
     /// Ends the hub's connection and its request. The first alone would leave the unsent bytes with a client that does not read.

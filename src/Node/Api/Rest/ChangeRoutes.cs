@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
@@ -110,12 +109,12 @@ internal sealed class ChangeRoutes(
         WatchStart start = await WatchStart.FindAsync(call, keys, from);
 
         // The client gets no values, and its filters skip events, so it must not count as a watcher that was sent a change.
-        await watcher.StreamAsync(call, call.Context.AsInternal(), start, item => GetWriter(item, query));
+        await watcher.StreamAsync(call, call.Context.AsInternal(), start, item => DataOf(item, query));
     }
 
-    /// <summary>Returns the function that writes an event; null if the filter excludes the event.</summary>
+    /// <summary>Returns the data of an event; null if the filter excludes the event.</summary>
     /// <exception cref="EtcdException">The filter needs the event's origin, which a compaction may have deleted.</exception>
-    private Action<Utf8JsonWriter>? GetWriter(Event item, ChangesQuery query)
+    private EventData? DataOf(Event item, ChangesQuery query)
     {
         RecordedChange change = ChangeOf(item, changes.OriginOf(item.Kv.ModRevision));
         if ((query.Kind is { } kind && kind != change.Kind) || change.Key.Span.IndexOf(query.Contains.Span) < 0)
@@ -129,7 +128,10 @@ internal sealed class ChangeRoutes(
             throw new EtcdException(EtcdErrors.Compacted);
         }
 
-        return query.Origin.Fits(change.Origin) ? json => RestJson.Write(json, new ChangeBody(change)) : null;
+        Event keyOnly = new() { Kv = new KeyValue { Key = item.Kv.Key } };
+        return query.Origin.Fits(change.Origin)
+            ? new EventData(keyOnly, (json, source) => RestJson.Write(json, new ChangeBody(change with { Key = source.Kv.Key.Memory })))
+            : null;
     }
 
     private static RecordedChange ChangeOf(Event item, ChangeOrigin? origin)

@@ -35,6 +35,6 @@ internal sealed class WatchRoutes(IKeyValueService keys, KeyWatcher watcher, Rev
     private async Task WatchAsync(RestCall call)
     {
         WatchStart start = await WatchStart.FindAsync(call, keys, await revisions.ReadStartAsync(call) ?? 0);
-        await watcher.StreamAsync(call, call.Context, start, EventWriter.GetWriter);
+        await watcher.StreamAsync(call, call.Context, start, EventWriter.WithValue);
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.IO.Pipelines;
-using System.Text.Json;
 using System.Threading.Channels;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
@@ -20,8 +19,8 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
     private static readonly WatchRequest ProgressRequest = new() { ProgressRequest = new WatchProgressRequest() };
 
     /// <summary>Streams changes from a position.</summary>
-    /// <param name="writerFor">Returns the function that writes an event; null to skip the event.</param>
-    public async Task StreamAsync(RestCall call, CallContext caller, WatchStart start, Func<Event, Action<Utf8JsonWriter>?> writerFor)
+    /// <param name="dataOf">Returns the data of an event; null to skip the event.</param>
+    public async Task StreamAsync(RestCall call, CallContext caller, WatchStart start, Func<Event, EventData?> dataOf)
     {
         long? seconds = call.Query.GetSeconds("timeout", 1, MaxTimeoutSeconds);
         if (HttpMethods.IsHead(call.Http.Request.Method))
@@ -38,7 +37,7 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
         // Send the headers now: the first change may take long, but the client should know that it is connected.
         await call.Http.Response.StartAsync(call.Context.Cancellation);
         PipeWriter body = call.Http.Response.BodyWriter;
-        var events = EventWriter.For(call.Http, start.After, writerFor);
+        var events = EventWriter.For(call.Http, start.After, dataOf);
         events.WriteProgress(start.After);
         await body.FlushAsync(call.Context.Cancellation);
 
@@ -77,7 +76,7 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
                         return;
                     }
 
-                    if (HttpBuffers.NeedsReserve(HttpBuffers.SizeOf(response), buffers))
+                    if (HttpBuffers.NeedsPieces(response, buffers))
                     {
                         await SendPiecesAsync(http, session, events, response, cancellation);
                         break;
@@ -101,20 +100,23 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
         }
     }
 
+    /// <summary>A client that reads slowly holds only one piece, and each piece counts as its progress.</summary>
     private static async Task SendPiecesAsync(
         HttpContext http, IWatchSession session, EventWriter events, WatchResponse response, CancellationToken cancellation)
     {
-        using HeldBytes? held = await HttpBuffers.ReserveAsync(http, HttpBuffers.PieceSizeOf(response), cancellation);
-        for (int next = 0; next < response.Events.Count;)
+        ClientBuffers buffers = HttpBuffers.MemoryOf(http).Responses;
+        using TextPieces pieces = new(events.PartsOf(response.Events));
+
+        // Small events may wait in the writer, and must not be counted as part of a piece.
+        await FlushAsync(http, buffers, cancellation);
+        while (pieces.WriteNext(http.Response.BodyWriter, HttpBuffers.PieceBytesOf(buffers)) > 0)
         {
-            next = events.WriteEvents(response.Events, next);
-            await http.Response.BodyWriter.FlushAsync(cancellation);
-            held?.MarkProgress();
+            await FlushAsync(http, buffers, cancellation);
             session.MarkProgress();
         }
     }
 
-    /// <summary>Sends small events, and counts them for as long as the client does not read them.</summary>
+    /// <summary>Sends small events or a piece, and counts the bytes for as long as the client does not read them.</summary>
     private static async ValueTask FlushAsync(HttpContext http, ClientBuffers buffers, CancellationToken cancellation)
     {
         PipeWriter body = http.Response.BodyWriter;
