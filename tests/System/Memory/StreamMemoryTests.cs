@@ -129,7 +129,7 @@ public sealed class StreamMemoryTests : ClusterTest
     public Task The_hub_passes_messages_that_are_larger_than_its_buffers_unchanged(StreamKind kind) => RunAsync(async () =>
     {
         const int Segment = SegmentedBase64Converter.SegmentBytes;
-        string folder = new('f', 3 * HubOutput.BufferBytes);
+        string folder = new('f', 10 * HubOutput.BufferBytes);
         StreamClient client = await OpenAsync(kind, folder);
         ByteString key = MemoryLoads.KeyOf(folder + "/a");
         long version = 0;

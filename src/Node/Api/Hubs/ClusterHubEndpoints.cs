@@ -28,6 +28,7 @@ public static class ClusterHubEndpoints
             {
                 options.MaximumReceiveMessageSize = MaxRequestBytes;
                 options.StreamBufferCapacity = 16;
+                options.AddFilter(new HubConnectionFilter());
             })
             .AddJsonProtocol(options =>
             {

@@ -12,8 +12,8 @@ namespace WebEtcd.Node.Api.Hubs;
 /// </summary>
 internal sealed class HubOutput(HubCallerContext caller, HttpContext http)
 {
-    /// <summary>No share counts these bytes, so they are as few as in the smallest send buffer of a connection.</summary>
-    public const int BufferBytes = 16 * 1024;
+    /// <summary>These bytes come on top of the send buffer of the network connection. <see cref="HubConnectionFilter"/> counts them.</summary>
+    public const int BufferBytes = 4 * 1024;
 
     private readonly ClientMemory _memory = HttpBuffers.MemoryOf(http);
 
