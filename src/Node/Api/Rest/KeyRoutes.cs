@@ -28,6 +28,10 @@ internal sealed class KeyRoutes(
     private static readonly RestParameter After =
         Number("after", "With 'wait': the Etcd-Revision of the previous read. Any later change ends the wait. By default, the next one.");
 
+    private static readonly RestParameter Serializable = Flag(
+        SerializableParameter.Name,
+        "Reads this member's state, which needs no quorum and may be stale. Not with 'wait', 'delimiter' or a time as 'revision'.");
+
     private static readonly RestResponse NotFound = new(StatusCodes.Status404NotFound, "There is no such key.", [RestContent.Problem])
     {
         Headers = [RestHeader.Revision, RestHeader.ReadRevision],
@@ -51,7 +55,12 @@ internal sealed class KeyRoutes(
             .WithSummary("Reads the value of a key.")
             .WithDescription("With the 'prefix' parameter, this path lists keys as GET /api/v1/keys does.")
             .WithParameters(
-                PathKey(), RevisionOrTime, Header("If-None-Match", "Responds with 304 if the key still has this ETag."), Wait, After)
+                PathKey(),
+                RevisionOrTime,
+                Header("If-None-Match", "Responds with 304 if the key still has this ETag."),
+                Wait,
+                After,
+                Serializable)
             .WithMetadata(RouteTrait.ChecksOwnParameters)
             .WithResponse("The value, byte for byte. The content type is detected automatically.", [RestContent.Text(), Bytes])
             .WithResponse(NotModified, [], StatusCodes.Status304NotModified)
@@ -84,7 +93,8 @@ internal sealed class KeyRoutes(
                 Flag("keysOnly", "Omits the values."),
                 RevisionOrTime,
                 Wait,
-                After)
+                After,
+                Serializable)
             .WithMetadata(RouteTrait.ChecksOwnParameters)
             .WithResponse<KeyListBody>("The page, with 'next' if more pages follow.")
             .WithResponse(NotModified, [], StatusCodes.Status304NotModified)

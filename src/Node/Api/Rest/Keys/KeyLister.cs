@@ -20,7 +20,7 @@ internal sealed class KeyLister(
 
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("prefix", "delimiter", "limit", "cursor", "revision", "keysOnly", "wait", "after");
+        call.AllowParameters("prefix", "delimiter", "limit", "cursor", "revision", "keysOnly", "wait", "after", SerializableParameter.Name);
         var wait = ReadWait.Of(call.Query);
         ListQuery query = await ListQuery.OfAsync(call, revisions);
         if (wait is not null)
@@ -76,10 +76,13 @@ internal sealed record ListQuery(byte[] Prefix, byte? Delimiter, int Limit, bool
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1000;
 
+    public bool IsSerializable { get; init; }
+
     /// <exception cref="ProblemException">A parameter is invalid.</exception>
     public static async ValueTask<ListQuery> OfAsync(RestCall call, RevisionParameter revisions)
     {
         QueryParameters query = call.Query;
+        bool isSerializable = SerializableParameter.IsSet(query);
         if (query.Has("cursor") && query.Has("revision"))
         {
             throw QueryParameters.Invalid("revision", "cannot be combined with a cursor, which has the revision of its list");
@@ -92,7 +95,10 @@ internal sealed record ListQuery(byte[] Prefix, byte? Delimiter, int Limit, bool
             (int)(query.GetNumber("limit", 1, MaxLimit) ?? DefaultLimit),
             query.GetFlag("keysOnly"),
             cursor?.Revision ?? await revisions.ReadAsync(call) ?? 0,
-            cursor);
+            cursor)
+        {
+            IsSerializable = isSerializable,
+        };
     }
 
     private static byte? DelimiterOf(QueryParameters query) => query.GetBytes("delimiter") switch
@@ -161,6 +167,7 @@ internal sealed class FlatPages(IKeyValueService keys)
             KeysOnly = query.KeysOnly,
             Limit = query.KeysOnly ? query.Limit : Math.Min(FirstStepKeys, query.Limit),
             MayOmitCount = query.Cursor is not null,
+            Serializable = query.IsSerializable,
         };
         RangeResponse part = await keys.RangeAsync(request, context);
         KeyPage page = new(query.Revision > 0 ? query.Revision : part.Header.Revision, query.Cursor?.Count ?? part.Count);

@@ -16,7 +16,8 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
 {
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("revision", "prefix", "wait", "after");
+        call.AllowParameters("revision", "prefix", "wait", "after", SerializableParameter.Name);
+        bool isSerializable = SerializableParameter.IsSet(call.Query);
         IHeaderDictionary headers = call.Http.Request.Headers;
         var match = EntityTags.Parse("If-Match", headers.IfMatch);
         var noneMatch = EntityTags.Parse("If-None-Match", headers.IfNoneMatch);
@@ -25,7 +26,12 @@ internal sealed class ValueReader(IKeyValueService keys, RevisionParameter revis
             await waiter.WaitAsync(call, wait with { KnownTags = noneMatch });
         }
 
-        RangeRequest request = new() { Key = ByteString.CopyFrom(call.Key), Revision = await revisions.ReadAsync(call) ?? 0 };
+        RangeRequest request = new()
+        {
+            Key = ByteString.CopyFrom(call.Key),
+            Revision = await revisions.ReadAsync(call) ?? 0,
+            Serializable = isSerializable,
+        };
         RangeResponse range = await HttpBuffers.AdmitResponseAsync(
             call.Http,
             () => keys.RangeAsync(request, call.Context),
