@@ -98,10 +98,12 @@ public sealed class HubConnectionTests : IAsyncLifetime, IClusterObserver
 
     private async Task ReadUntilAsync(string expected)
     {
+        // One deadline for all messages, because the hub sends pings.
+        using CancellationTokenSource deadline = new(Patience.Long);
         byte[] buffer = new byte[4096];
         for (string text = ""; !text.Contains(expected, StringComparison.Ordinal);)
         {
-            text += Encoding.UTF8.GetString(buffer, 0, (await _socket.ReceiveAsync(buffer, Cancellation).Soon()).Count);
+            text += Encoding.UTF8.GetString(buffer, 0, (await _socket.ReceiveAsync(buffer, deadline.Token)).Count);
         }
     }
 }
