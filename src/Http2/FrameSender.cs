@@ -27,7 +27,7 @@ internal sealed class FrameSender(Socket socket) : IFrameSender
             return;
         }
 
-        int sent = await socket.SendAsync(parts, SocketFlags.None);
+        int sent = await SendPartsAsync(parts);
         foreach (ArraySegment<byte> part in parts)
         {
             if (sent < part.Count)
@@ -52,6 +52,23 @@ internal sealed class FrameSender(Socket socket) : IFrameSender
         }
 
         return LingeringClose.AwaitAsync(input);
+    }
+
+    /// <summary>
+    /// The socket's own method for a list keeps the buffers of its last call, which no share counts. On a thousand idle connections,
+    /// they would fill the heap.
+    /// </summary>
+    private async ValueTask<int> SendPartsAsync(List<ArraySegment<byte>> parts)
+    {
+        TaskCompletionSource completion = new();
+        using SocketAsyncEventArgs send = new(unsafeSuppressExecutionContextFlow: true) { BufferList = parts, UserToken = completion };
+        send.Completed += static (_, ended) => ((TaskCompletionSource)ended.UserToken!).SetResult();
+        if (socket.SendAsync(send))
+        {
+            await completion.Task;
+        }
+
+        return send.SocketError == SocketError.Success ? send.BytesTransferred : throw new SocketException((int)send.SocketError);
     }
 }
 

@@ -45,15 +45,14 @@ public sealed class StreamMemoryTests : ClusterTest
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public Task Hundreds_of_reading_clients_get_every_event(StreamKind kind) => RunAsync(async () =>
+    public Task A_thousand_reading_clients_get_every_event(StreamKind kind) => RunAsync(async () =>
     {
-        int count = Setting("WEBETCD_MEMORY_READERS", 600);
-        await OpenCrowdAsync(kind, count);
+        await OpenCrowdAsync(kind, 1000);
         foreach ((int values, int valueBytes) in Writes)
         {
             Task<bool[]> received = Task.WhenAll(_clients.Select(client => client.ReceiveAsync(values, valueBytes)));
             await WriteAsync("f", values, valueBytes);
-            Assert.Equal(count, (await received).Count(hasEvents => hasEvents));
+            Assert.Equal(1000, (await received).Count(hasEvents => hasEvents));
         }
     });
 
