@@ -85,9 +85,14 @@ internal sealed class StreamClient(StreamKind kind, Uri member, string folder, C
                 await Task.Delay(TimeSpan.FromSeconds((double)bytes / bytesPerSecond), cancellation);
             }
 
-            // The node holds the memory of a poll until its end is read.
-            await (_pollTarget is null ? Task.CompletedTask : _stream.CopyToAsync(Stream.Null, cancellation));
-            _missingBytes = _pollTarget is null ? _missingBytes : 0;
+            if (_pollTarget is not null)
+            {
+                // The node holds the memory of a poll until its end is read, and the hub closes a connection that does not poll.
+                await _stream.CopyToAsync(Stream.Null, cancellation);
+                _missingBytes = 0;
+                _poll = PollAsync();
+            }
+
             return true;
         }
         catch (Exception error) when (error is IOException or HttpRequestException or WebSocketException)
