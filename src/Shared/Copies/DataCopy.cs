@@ -46,10 +46,11 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
     public string Address { get; init; } = "";
 
     /// <summary>
-    /// Whether nothing shows that the member has ever had its cluster's state: it has no keys, and has not announced its client URLs.
+    /// Whether nothing shows that the member has ever had its cluster's state: it has no keys, and has neither announced its client URLs nor been removed.
     /// Its cluster may well have keys, so no plan starts a cluster from it.
     /// </summary>
-    public bool IsBlank => Kind != CopyKind.Backup && Summary.KeyCount == 0 && State.RecordedOwn is not { ClientUrls.Count: > 0 };
+    public bool IsBlank =>
+        Kind != CopyKind.Backup && Summary.KeyCount == 0 && State is { IsRemoved: false, RecordedOwn: not { ClientUrls.Count: > 0 } };
 }
 
 /// <summary>The copies that one source can reach: a running member with its backups, or the files of a machine.</summary>

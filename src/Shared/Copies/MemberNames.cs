@@ -57,11 +57,12 @@ internal static class MemberNames
         return named is null ? copy : copy with { Name = named.Name };
     }
 
-    /// <summary>The member of a copy, as another copy of its cluster lists it; null if none does.</summary>
-    public static KnownMember? FindRow(DataCopy copy, IEnumerable<DataCopy> copies) => copies
-        .Where(other => other.State.ClusterId == copy.State.ClusterId)
-        .SelectMany(other => other.State.Members)
-        .FirstOrDefault(row => row.Id == copy.State.MemberId);
+    /// <summary>The member of a copy, as another copy of its cluster lists it. Null if none does, or if a replacement has its name.</summary>
+    public static KnownMember? FindRow(DataCopy copy, IEnumerable<DataCopy> copies)
+    {
+        KnownMember[] rows = [.. copies.Where(other => other.State.ClusterId == copy.State.ClusterId).SelectMany(other => other.State.Members)];
+        return Array.Find(rows, row => row.Id == copy.State.MemberId && rows.All(other => other.Id == row.Id || other.Name != row.Name));
+    }
 
     public static bool SharePeerUrl(KnownMember one, KnownMember other) => one.PeerUrls.Intersect(other.PeerUrls).Any();
 }

@@ -142,7 +142,7 @@ internal sealed class RecoveryOptions
         Place[] usable = [.. read.Where(place => IsKept(place.Copy!) || place.Copy is not { Kind: CopyKind.Directory, State.Damage: not null })];
         Place[] voters = [.. usable.Where(IsVoter)];
         DataCopy[] lagging = [.. voters.Select(place => place.Copy!).Where(copy => !CopyRules.HasAllWrites(copy, furthest))];
-        if (voters.Length < Quorum || lagging.Length >= Quorum || lagging.Length == voters.Length
+        if (voters.Length < QuorumAtStart(furthest, read) || lagging.Length >= Quorum || lagging.Length == voters.Length
             || lagging.Any(copy => copy.Summary.Term > furthest.Summary.Term))
         {
             return null;
@@ -165,6 +165,15 @@ internal sealed class RecoveryOptions
         // may be a move, an alias or an outdated flag. Only the operator knows which.
         int unmoved = voters.Count(place => place.Copy!.State is not { HasNewPeerUrls: true, Joins: not true });
         return new RecoveryOption(_kept, Remedy.Resume, [step]) { IfMoved = Quorum > 1 && unmoved < Quorum && !_kept.IsBlank ? Force() : null };
+    }
+
+    /// <summary>A directory lists the members at the end of its log, but counts a removed voter until it has applied the removal.</summary>
+    private int QuorumAtStart(DataCopy furthest, Place[] read)
+    {
+        bool countsRemoved = furthest.State.IsRemoved
+            && !RecoveryRules.IsMemberOf(furthest, _kept)
+            && read.All(place => place.Copy!.AppliedIndex < furthest.AppliedIndex);
+        return countsRemoved ? ((_kept.State.Members.Count(member => !member.IsLearner) + 1) / 2) + 1 : Quorum;
     }
 
     private RecoveryOption Force()
@@ -216,17 +225,15 @@ internal sealed class RecoveryOptions
     private RecoveryOption Rescue()
     {
         Place own = PlaceOf(_kept);
-        bool IsInDirectory(Place place) => place.Member.Name == own.Member.Name
-            || (place.Copy is { Kind: CopyKind.Directory } copy && copy.DataDirectory == _kept.DataDirectory);
 
-        Place[] inTheWay = _kept.KeptFolder is null ? [] : [.. _places.Where(IsInDirectory)];
+        // Any of the places may be the directory into which a folder is put back.
+        RecoveryStep[] putBack = _kept.KeptFolder is { } folder ? [.. _places.Select(SetAside), RecoverySteps.PutBack(own.Member, folder)] : [];
         RecoveryStep[] steps =
         [
             RecoverySteps.StopAll(MembersOf(_places)),
-            .. inTheWay.Select(SetAside),
-            .. _kept.KeptFolder is { } folder ? [RecoverySteps.PutBack(own.Member, folder)] : Array.Empty<RecoveryStep>(),
+            .. putBack,
             .. RecoverySteps.Rescue(own.Member, _kept.Summary.Revision, EtcdctlFor([own])),
-            .. RestoreFrom(RecoverySteps.RescueFile, _kept.KeptFolder is null ? _places : [own, .. _places.Except(inTheWay)]),
+            .. RestoreFrom(RecoverySteps.RescueFile, putBack.Length > 0 ? [own] : _places),
         ];
         return new RecoveryOption(_kept, Remedy.Rescue, steps) { Unasked = MemberSearch.FindUnasked(_kept, _facts) };
     }

@@ -22,7 +22,7 @@ public static class RecoveryRules
         };
         CopyChoice comparison = CopyRules.Choose(facts.Copies);
         RecoveryOption[] options = ListOptions(comparison, facts);
-        if (options.Any(option => option is { Remedy: Remedy.Force or Remedy.Rescue, Kept.IsBlank: true }))
+        if (options.Any(option => option is { Remedy: Remedy.Force, Kept.IsBlank: true }))
         {
             // The blank copies stay in the facts, so that the steps set them aside.
             DataCopy[] withState = [.. facts.Copies.Where(copy => !copy.IsBlank)];

@@ -303,7 +303,7 @@ public static partial class RecoverySteps
         yield return new(StepKind.StartRemoved, [name], start, $"webetcd ... {CommandText.Of("--data-dir", member.DataDirectory)}");
 
         string save = $"Save a backup of {name}. With authentication, etcdctl cannot sign in to this member, so sign in to its dashboard "
-            + $"as root, and download a backup from the Storage page as {RescueFile}. Otherwise run";
+            + $"as root, open the path /ui/backup there, and save the download as {RescueFile}. Otherwise run";
         yield return new(StepKind.SaveBackup, [name], save, Etcdctl(etcdctl, "snapshot", "save", RescueFile));
 
         string check = $"Verify the backup, and continue only if it has at least revision {revision.ToString(CultureInfo.InvariantCulture)}";

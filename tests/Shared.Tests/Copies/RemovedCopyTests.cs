@@ -77,12 +77,46 @@ public sealed class RemovedCopyTests
     public void A_removal_that_is_not_committed_does_not_prevent_a_forced_start() =>
         Assert.Equal(["Force 1"], OptionsOf(Plan(Removed(20) with { State = Removed(20).State with { IsRemoved = false } })));
 
-    [Fact]
-    public void Data_that_was_set_aside_is_put_back_first()
+    [Theory]
+    [InlineData(25, "Force n2")]
+    [InlineData(26, "Resume n2")]
+    public void The_stopped_survivor_of_two_resumes_only_if_it_has_applied_the_removal(ulong appliedIndex, string expected)
     {
-        string[] steps = StepsOf(Assert.Single(Plan(Removed(20) with { KeptFolder = "/data1/member.kept-1" }).Options));
+        DataCopy survivor = OnDisk(Member(2, 20));
+        survivor = survivor with
+        {
+            AppliedIndex = appliedIndex,
+            Summary = survivor.Summary with { LastIndex = 26 },
+            State = survivor.State with { Members = [Row(2)] },
+        };
 
-        Assert.Equal(["Stop", "PutBack 1", "StartRemoved 1", "SaveBackup 1", "CheckBackup", "Stop 1", "SetAside 1", "Restore", "Start"], steps);
+        Assert.Equal([expected], OptionsOf(Plan(Removed(20), survivor)));
+    }
+
+    [Fact]
+    public void A_replacement_with_the_same_name_is_still_missed()
+    {
+        DataCopy current = WithRows(Member(2, 22), row => row.Id == 1 ? row with { Id = 11 } : row);
+
+        DataCopy[] copies = MemberNames.Align([Removed(20), current, Member(3, 19)]);
+
+        Assert.Equal(["n1"], MemberSearch.FindAbsent([], copies).Select(member => member.Member.Name));
+    }
+
+    [Fact]
+    public void The_deletion_of_all_keys_is_a_write_too() =>
+        Assert.Equal(["Rescue 1"], OptionsOf(Plan(Removed(20) with { Summary = Removed(20).Summary with { KeyCount = 0 } }, Backup(19))));
+
+    [Fact]
+    public void Data_that_was_set_aside_is_put_back_in_place_of_the_present_data()
+    {
+        DataCopy successor = WithRows(Member(3, 5), row => row.Id == 1 ? row with { Id = 11 } : row) with { DataDirectory = "/data1" };
+
+        string[] steps = StepsOf(Assert.Single(Plan(Removed(20) with { KeptFolder = "/data1/member.kept-1" }, successor).Options));
+
+        Assert.Equal(
+            ["Stop n3", "SetAside n3", "PutBack 1", "StartRemoved 1", "SaveBackup 1", "CheckBackup", "Stop 1", "SetAside 1", "Restore n3", "Start n3"],
+            steps);
     }
 
     /// <summary>The directory of n1, which has applied one entry more than its last write.</summary>

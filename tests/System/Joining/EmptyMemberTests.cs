@@ -248,7 +248,7 @@ public sealed class EmptyMemberTests : ClusterTest
     {
         for (int i = 0; i <= largeValues; i++)
         {
-            var put = i == 0
+            PutRequest put = i == 0
                 ? new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8(Value) }
                 : new PutRequest { Key = ByteString.CopyFromUtf8($"large/{i}"), Value = ByteString.CopyFrom(new byte[500_000]) };
             await Eventually.TrueAsync("a put", async () => (await member.Client.PutAsync(put, Patience.Long)).IsOk);
