@@ -16,7 +16,8 @@ internal sealed class UpdateCheck(ulong memberId, MembershipStore membership, IP
 
     /// <summary>For a member that does not know the latest updates. etcdctl prints only the message, so these errors have no detail.</summary>
     public static readonly EtcdError NotCaughtUp = Refusal(
-        $"this member has not caught up with a leader, so the update may cost the quorum; restart any member that was updated, or {OtherWay}");
+        $"this member has not caught up with a leader, so the update may cost the quorum; "
+            + $"use another member, restart any member that was updated, or {OtherWay}");
 
     /// <inheritdoc cref="UpdateRules.CutsOff"/>
     public bool CutsOff(MembershipChange change) =>

@@ -14,9 +14,12 @@ internal sealed record VoterLinks(ulong OwnId, IReadOnlyList<Uri> OwnUrls, IRead
 /// </summary>
 internal static class UpdateRules
 {
-    /// <summary>Whether the update drops the URL at which the judging member reaches a voter, or one of its own URLs.</summary>
+    /// <summary>
+    /// Whether the update drops the URL at which the judging member reaches a voter, or one of its own URLs. A member that already waits
+    /// for all others loses nothing, so it can correct its own wrong URL.
+    /// </summary>
     public static bool CutsOff(VoterLinks voters, ulong target, IReadOnlyList<Uri> newUrls) => target == voters.OwnId
-        ? voters.OwnUrls.Except(newUrls).Any()
+        ? voters.OwnUrls.Except(newUrls).Any() && !WaitsForAll(voters)
         : voters.Others.Any(link => link.Id == target && link.ReachedAt is { } url && !newUrls.Contains(url));
 
     /// <summary>Returns a voter that must be restarted before this update; null if the update may go ahead.</summary>
@@ -39,4 +42,7 @@ internal static class UpdateRules
         return others.FirstOrDefault(link => link is { ReachedAt: null, HasInbound: true })?.Id
             ?? (isSelfWaiting && target != voters.OwnId ? voters.OwnId : null);
     }
+
+    private static bool WaitsForAll(VoterLinks voters) =>
+        voters.Others.Any(link => link.ReachedAt is not null) && voters.Others.All(link => !link.HasInbound);
 }

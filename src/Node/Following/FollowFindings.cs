@@ -63,11 +63,14 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
         else if (status.Problem is { } problem)
         {
             (string cause, string? nextStep) = StandbyRefusal.Split(problem);
+            string reads = status.HasKeys
+                ? string.Create(CultureInfo.InvariantCulture, $"Reads here return the state of revision {status.Revision}.")
+                : "Reads here fail until the first copy has ended.";
             yield return new Finding(
                 FindingLevel.Warning,
                 FindingCodes.SourceUnreachable,
                 "This cluster cannot follow its source",
-                $"{cause.TrimEnd('.')}. Reads here return the state of revision {status.Revision.ToString(CultureInfo.InvariantCulture)}.",
+                $"{cause.TrimEnd('.')}. {reads}",
                 nextStep ?? problem switch
                 {
                     RevisionCopier.MemoryProblem =>

@@ -24,14 +24,18 @@ internal sealed class PiecePath(ChainStore store, RestorePlan plan, Predicate<Ch
         _listingCount = reached == _stuckAt ? _listingCount : 1;
         _stuckAt = reached;
         ulong target = Math.Min(plan.MaxIndex, plan.Pieces[^1].To.Index);
+
+        // Another writer may know the leases and users only as they were at the end of its piece, and not at the target.
+        bool IsUnfit(ChainFile piece) => isUnusable(piece) || (piece.Writer != gone.Writer && piece.To.Index > target);
+
         while (_listingCount < FileCheck.MaxListings)
         {
             _listingCount++;
             BackupChain? chain = (await store.ListAsync(cancellation)).FirstOrDefault(chain => chain.Id == gone.Chain);
 
             // If the listing still has the piece, and nothing replaces it, the answer to its download may have been wrong.
-            IReadOnlyList<ChainFile>? path = chain?.FindPath(reached.Index, target, piece => piece == gone || isUnusable(piece))
-                ?? chain?.FindPath(reached.Index, target, isUnusable);
+            IReadOnlyList<ChainFile>? path = chain?.FindPath(reached.Index, target, piece => piece == gone || IsUnfit(piece))
+                ?? chain?.FindPath(reached.Index, target, IsUnfit);
             if (path is not null)
             {
                 _pieces = new Queue<ChainFile>(path);

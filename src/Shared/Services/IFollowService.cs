@@ -48,6 +48,9 @@ public sealed record FollowStatus(
     HistoryComparison? LastComparison,
     string? Problem)
 {
+    /// <summary>False until the first copy has ended. Reads are refused until then.</summary>
+    public bool HasKeys => Phase != FollowPhase.Copying || Revision > 1;
+
     /// <summary>Steps of the running takeover, or of the last one, also if another client started it.</summary>
     public IReadOnlyList<TakeOverStep> Steps { get; init; } = [];
 

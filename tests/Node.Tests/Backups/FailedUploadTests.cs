@@ -164,6 +164,23 @@ public sealed class FailedUploadTests : IDisposable
     }
 
     [Fact]
+    public async Task A_piece_that_was_not_stored_blocks_no_other_if_missing_files_are_refused()
+    {
+        await using BackedUpNode member = await BackedUpNode.StartAsync(Data, _time, _flags);
+        Fail("PUT", ".changes", Broken);
+        await member.PutAsync("key");
+        await member.StepAsync();
+        Assert.Equal(1, member.Backup.State.UnsavedRevisions);
+
+        _bucket.Server.Fault = request => Matches(request, "GET", ".changes") && !_bucket.Server.Files.ContainsKey(request["GET /".Length..])
+            ? new S3Fault(403, "AccessDenied")
+            : null;
+        await member.StepAsync();
+
+        Assert.Equal(0, member.Backup.State.UnsavedRevisions);
+    }
+
+    [Fact]
     public async Task The_last_base_stays_until_a_later_one_is_saved()
     {
         await using BackedUpNode member = await BackedUpNode.StartAsync(Data, _time, [.. _flags, "--backup-keep=1"]);

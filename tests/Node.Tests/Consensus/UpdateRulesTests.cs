@@ -45,6 +45,14 @@ public sealed class UpdateRulesTests
         Assert.Null(UpdateRules.FindWaiting(Voters("bi"), target, [UrlOf(target), New]));
     }
 
+    [Theory]
+    [InlineData("oo", false)]
+    [InlineData("od", false)]
+    [InlineData("ob", true)]
+    [InlineData("dd", true)]
+    public void A_member_cannot_cut_itself_off_if_it_already_waits_for_all_others(string links, bool cutsOff) =>
+        Assert.Equal(cutsOff, UpdateRules.CutsOff(Voters(links), target: 1, [New]));
+
     [Fact]
     public void The_update_of_a_learner_is_never_refused() => Assert.Null(UpdateRules.FindWaiting(Voters("ii"), target: 9, [New]));
 

@@ -61,6 +61,17 @@ public sealed class FollowAdviceTests
         Assert.Matches(hasKeys ? "First check that --follow .* remove --follow .* save a backup .* move the" : "^(?!.*backup).* move the", finding.NextStep);
     }
 
+    [Theory]
+    [InlineData(FollowPhase.Copying, 1, "Reads here fail")]
+    [InlineData(FollowPhase.Copying, 2, "state of revision 2")]
+    [InlineData(FollowPhase.Following, 1, "state of revision 1")]
+    public void The_finding_says_whether_reads_work(FollowPhase phase, long revision, string expected)
+    {
+        FixedFollow follow = new(Status with { Phase = phase, Revision = revision, Problem = "no answer" });
+
+        Assert.Contains(expected, Assert.Single(new FollowFindings(follow, Parse(PlainSource)).FindProblems()).Cause, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_password_that_the_source_refuses_names_the_flag()
     {

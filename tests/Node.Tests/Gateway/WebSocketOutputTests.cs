@@ -25,6 +25,37 @@ public sealed class WebSocketOutputTests
     }
 
     [Fact]
+    public async Task A_message_in_parts_ends_too_and_no_other_begins()
+    {
+        using var connection = new WaitingStream();
+        using var socket = WebSocket.CreateFromStream(connection, new WebSocketCreationOptions { IsServer = true });
+        using var callEnd = new CancellationTokenSource();
+        var output = new WebSocketOutput(socket, TimeSpan.FromHours(1));
+        Task send = output.SendPartAsync("on"u8.ToArray(), messageBytes: 3, callEnd.Token).AsTask();
+
+        await callEnd.CancelAsync();
+        connection.MayWrite.SetResult();
+        await send.Soon();
+        await output.SendPartAsync("e"u8.ToArray(), messageBytes: 3, callEnd.Token);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => output.SendPartAsync("t"u8.ToArray(), messageBytes: 3, callEnd.Token).AsTask());
+        Assert.Equal([0x01, 2, .. "on"u8, 0x80, 1, .. "e"u8], connection.ToArray());
+    }
+
+    [Fact]
+    public async Task A_client_that_does_not_read_cannot_hold_a_part()
+    {
+        using var connection = new WaitingStream();
+        using var socket = WebSocket.CreateFromStream(connection, new WebSocketCreationOptions { IsServer = true });
+        using var callEnd = new CancellationTokenSource();
+        Task send = new WebSocketOutput(socket, TimeSpan.Zero).SendPartAsync("on"u8.ToArray(), messageBytes: 3, callEnd.Token).AsTask();
+
+        await callEnd.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => send.Soon());
+    }
+
+    [Fact]
     public async Task A_client_that_does_not_read_cannot_hold_the_call()
     {
         using var connection = new WaitingStream();

@@ -1,4 +1,5 @@
 using System.Net;
+using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
@@ -78,6 +79,22 @@ public sealed class KeyWatcherTests
         FakeWatchSession session = await watches.OpenedAsync();
         Assert.NotNull((await session.Requests.ReadAsync().AsTask().Soon()).CreateRequest);
         Assert.NotNull((await session.Requests.ReadAsync().AsTask().Soon()).ProgressRequest);
+    }
+
+    [Fact]
+    public async Task A_stream_that_stops_within_an_event_does_not_end_normally()
+    {
+        FakeWatchService watches = new();
+        await using WebApplication app = await StartAsync(watches, hasLeader: true, TimeSpan.FromHours(1));
+        using HttpClient client = new() { BaseAddress = new Uri(app.Urls.First()), Timeout = Patience.Long };
+        using Stream body = await client.GetStreamAsync("/api/v1/watch/a");
+        FakeWatchSession session = await watches.OpenedAsync();
+        session.OnProgress = () => throw new OperationCanceledException();
+        var large = new KeyValue { Key = ByteString.CopyFromUtf8("a"), Value = ByteString.CopyFrom(new byte[300_000]), ModRevision = 8 };
+
+        await session.Feed.WriteAsync(new WatchResponse { Header = new ResponseHeader { Revision = 8 }, Events = { new Event { Kv = large } } });
+
+        await Assert.ThrowsAnyAsync<IOException>(() => body.CopyToAsync(Stream.Null).Soon());
     }
 
     private static async Task<WebApplication> StartAsync(FakeWatchService watches, bool hasLeader, TimeSpan heartbeat)

@@ -43,6 +43,25 @@ public sealed class RunningClusterTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    public async Task Latest_takes_a_new_target_instead_of_a_part_of_another_writers_piece()
+    {
+        await using BackedUpNode member = await StartWithPiecesAsync();
+        string last = PathOfPiece(toRevision: 4);
+        async Task MergeAsOtherWriterAsync()
+        {
+            await MergeAsync(member);
+            string path = bucket.Server.Files.Keys.Single(path => ChainFile.Parse(Path.GetFileName(path)) is { From.Revision: < 4, To.Revision: > 4 });
+            ChainFile merged = ChainFile.Parse(Path.GetFileName(path))!;
+            bucket.Server.Files.TryRemove(path, out byte[]? bytes);
+            bucket.Server.Files[path.Replace(merged.Name, (merged with { Writer = merged.Writer + 1 }).Name, StringComparison.Ordinal)] = bytes!;
+        }
+
+        bucket.Server.Fault = request => IsDownloadOf(request, last) ? new S3Fault(Until: Task.Run(MergeAsOtherWriterAsync)) : null;
+
+        Assert.Equal(await RestoreLatestAsync(), Describe(member.Machine));
+    }
+
+    [Fact]
     public async Task Latest_takes_a_new_target_if_no_piece_leads_to_the_first()
     {
         BackedUpNode member = await StartWithPiecesAsync();

@@ -40,6 +40,10 @@ internal sealed class FakeWatchSession(CallContext context) : IWatchSession
 
     public Task Disposed => _disposed.Task;
 
+    public Action? OnProgress { get; set; }
+
+    public void MarkProgress() => OnProgress?.Invoke();
+
     /// <summary>The answer to a create request.</summary>
     public static WatchResponse Created(long watchId) => new() { Header = new ResponseHeader { Revision = 4 }, Created = true, WatchId = watchId };
 

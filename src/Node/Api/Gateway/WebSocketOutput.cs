@@ -1,15 +1,17 @@
+using System.Diagnostics;
 using System.Net.WebSockets;
 
 namespace WebEtcd.Node.Api.Gateway;
 
 /// <summary>
-/// Sends each message as a text frame. A canceled send aborts the connection, and then no error or Close frame can follow.
-/// So a frame that has begun gets some time to end.
+/// Sends each message as a text frame, or a large one as several. A canceled send aborts the connection, and then no error or Close frame can follow.
+/// So a message that has begun gets some time to end.
 /// </summary>
-/// <param name="frameWait">How long a frame may take after the cancellation. Then its send is canceled too.</param>
-internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IStreamOutput
+/// <param name="messageWait">How long a message may take after the cancellation. Then its send is canceled too.</param>
+internal sealed class WebSocketOutput(WebSocket socket, TimeSpan messageWait) : IStreamOutput
 {
     private long _remainingBytes;
+    private long? _canceledAt;
 
     public bool HasStarted { get; private set; }
 
@@ -19,7 +21,7 @@ internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IS
     {
         HasStarted = true;
         using var abort = new CancellationTokenSource();
-        using CancellationTokenRegistration registration = cancellation.Register(() => abort.CancelAfter(frameWait));
+        using CancellationTokenRegistration registration = cancellation.Register(() => abort.CancelAfter(messageWait));
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -35,12 +37,26 @@ internal sealed class WebSocketOutput(WebSocket socket, TimeSpan frameWait) : IS
         }
     }
 
-    public ValueTask SendPartAsync(ReadOnlyMemory<byte> part, long messageBytes, CancellationToken cancellation)
+    public async ValueTask SendPartAsync(ReadOnlyMemory<byte> part, long messageBytes, CancellationToken cancellation)
     {
-        cancellation.ThrowIfCancellationRequested();
+        if (!IsInMessage)
+        {
+            cancellation.ThrowIfCancellationRequested();
+        }
+
         HasStarted = true;
         _remainingBytes = (IsInMessage ? _remainingBytes : messageBytes) - part.Length;
-        return SendFrameAsync(part, endsMessage: !IsInMessage, cancellation);
+        using var abort = new CancellationTokenSource();
+        using CancellationTokenRegistration registration = cancellation.Register(() => abort.CancelAfter(WaitLeft()));
+        await SendFrameAsync(part, endsMessage: !IsInMessage, abort.Token);
+    }
+
+    /// <summary>All parts of a message share one wait.</summary>
+    private TimeSpan WaitLeft()
+    {
+        _canceledAt ??= Stopwatch.GetTimestamp();
+        TimeSpan left = messageWait - Stopwatch.GetElapsedTime(_canceledAt.Value);
+        return left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
 
     private async ValueTask SendFrameAsync(ReadOnlyMemory<byte> message, bool endsMessage, CancellationToken cancellation)

@@ -37,7 +37,7 @@ internal sealed partial class PieceWriter(
     private BackupKey? _key;
 
     /// <summary>The file whose saving has failed, and that a bucket may have nevertheless.</summary>
-    private (ChainFile File, BackupKey? Key)? _unread;
+    private (ChainFile File, BackupKey? Key, bool IsUploaded)? _unread;
 
     private volatile string? _checkProblem;
     private volatile string? _deletionProblem;
@@ -80,11 +80,21 @@ internal sealed partial class PieceWriter(
     /// <exception cref="IOException">It still cannot be read.</exception>
     public async Task RetryReadBackAsync(CancellationToken cancellation)
     {
-        if (_unread is { } unread)
+        if (_unread is not { } unread)
+        {
+            return;
+        }
+
+        try
         {
             await store.RetryReadBackAsync(unread.File, unread.Key, cancellation);
-            _unread = null;
         }
+        catch (IOException error) when (!unread.IsUploaded && PlaceErrors.IsRefusal(error))
+        {
+            // A bucket gives this answer for a missing file if the credentials may not list all of it.
+        }
+
+        _unread = null;
     }
 
     /// <summary>Saves all changes after a position, and returns the position after them.</summary>
@@ -155,11 +165,16 @@ internal sealed partial class PieceWriter(
         memory.Responses.Take(2 * PieceEncoder.PartBytes);
         try
         {
-            _unread = store.Files is DirectoryPlace ? null : (file, _key);
+            _unread = store.Files is DirectoryPlace ? null : (file, _key, IsUploaded: false);
             long bytes = await store.SaveAsync(
                 file, header, ObserveAsync(body, stall, either.Token), _key, () => stall.CancelAfter(StallTimeout), either.Token);
             _unread = null;
             Checks.RecordSaved(file, bytes);
+        }
+        catch (UnreadFileException)
+        {
+            _unread = (file, _key, IsUploaded: true);
+            throw;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

@@ -109,10 +109,19 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
 
         // Small events may wait in the writer, and must not be counted as part of a piece.
         await FlushAsync(http, buffers, cancellation);
-        while (pieces.WriteNext(http.Response.BodyWriter, HttpBuffers.PieceBytesOf(buffers)) > 0)
+        try
         {
-            await FlushAsync(http, buffers, cancellation);
-            session.MarkProgress();
+            while (pieces.WriteNext(http.Response.BodyWriter, HttpBuffers.PieceBytesOf(buffers)) > 0)
+            {
+                await FlushAsync(http, buffers, cancellation);
+                session.MarkProgress();
+            }
+        }
+        catch
+        {
+            // A response that ended normally would pass off a part of an event, and its ID, as delivered.
+            http.Abort();
+            throw;
         }
     }
 
