@@ -68,15 +68,18 @@ public sealed class HubConnectionTests : IAsyncLifetime, IClusterObserver
     }
 
     [Theory]
-    [InlineData(0, false)]
-    [InlineData(1, true)]
-    public async Task Only_a_large_batch_of_cluster_events_waits_for_the_share(int excessBytes, bool waits)
+    [InlineData(0, 1, false)]
+    [InlineData(1, 0, false)]
+    [InlineData(1, 1, true)]
+    public async Task Only_a_large_batch_without_spare_room_in_the_pool_waits_for_the_share(int excessBytes, int missingBytes, bool waits)
     {
         ClusterEvent empty = new(1, 1, default, 1, ClusterEventKind.BackupFailed, 0, "");
         string text = new('x', ClientMemory.SmallBytes - (int)EventBatch.SizeOf([empty]) + excessBytes);
         Current = new ClusterView(1, 1, [], [empty with { Text = text }], []);
         MemoryShare share = _budget.Responses;
         share.Take(share.LimitBytes);
+        long otherBytes = (_budget.Clients.LimitBytes / 2) - HubConnectionFilter.ConnectionBytes - (2 * (ClientMemory.SmallBytes + excessBytes));
+        _budget.Clients.Take(otherBytes + missingBytes);
 
         await OpenEventsAsync();
         Task read = ReadUntilAsync(text);
@@ -86,6 +89,7 @@ public sealed class HubConnectionTests : IAsyncLifetime, IClusterObserver
         share.Release(share.LimitBytes);
         await read;
         await Patience.UntilAsync(() => share.UsedBytes == 0);
+        await Patience.UntilAsync(() => _budget.Clients.UsedBytes == otherBytes + missingBytes + HubConnectionFilter.ConnectionBytes);
     }
 
     private async Task OpenEventsAsync()

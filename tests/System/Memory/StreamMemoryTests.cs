@@ -111,12 +111,27 @@ public sealed class StreamMemoryTests : ClusterTest
 
     [Theory]
     [MemberData(nameof(HubKinds))]
+    public Task A_hundred_hub_clients_that_do_not_read_a_modest_event_delay_nobody(StreamKind kind) => RunAsync(async () =>
+    {
+        await OpenCrowdAsync(kind, 100);
+        StreamClient reading = await OpenAsync(kind, "f");
+        await WriteAsync("f", 1, 100_000);
+
+        Assert.True(await reading.ReceiveAsync(1, 100_000));
+        Assert.Equal(0, await MemberMetrics.ReadAsync(_member, "webetcd_memory_share_delayed_total{share=\"responses\"}"));
+    });
+
+    [Theory]
+    [MemberData(nameof(HubKinds))]
     public Task Hub_clients_that_never_read_give_way_to_one_that_does(StreamKind kind) => RunAsync(async () =>
     {
-        // Four of these events are more than the share for responses.
-        await OpenCrowdAsync(kind, 4);
-        await WriteAsync("f", 1, Large);
-        await MemberMetrics.UntilAsync(_member, MemberMetrics.Used("responses"), bytes => bytes > 8 * Large);
+        // These events use up the spare room of the pool, and then the share for responses.
+        for (int number = 0; await MemberMetrics.ReadAsync(_member, MemberMetrics.Used("responses")) <= 8 * Large; number++)
+        {
+            Assert.InRange(number, 0, 100);
+            await OpenAsync(kind, $"f{number}");
+            await WriteAsync($"f{number}", 1, Large);
+        }
 
         StreamClient reading = await OpenAsync(kind, "other");
         await WriteAsync("other", 1, Large);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.SignalR;
 using WebEtcd.Node.Memory;
+using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Api.Hubs;
 
@@ -14,6 +15,9 @@ internal sealed class HubOutput(HubCallerContext caller, HttpContext http)
 {
     /// <summary>These bytes come on top of the send buffer of the network connection. <see cref="HubConnectionFilter"/> counts them.</summary>
     public const int BufferBytes = 4 * 1024;
+
+    /// <summary>An item as JSON, in the blocks of the connection's buffer.</summary>
+    private const int CopiesInBuffer = 2;
 
     private readonly ClientMemory _memory = HttpBuffers.MemoryOf(http);
 
@@ -30,6 +34,12 @@ internal sealed class HubOutput(HubCallerContext caller, HttpContext http)
         }
 
         ClientBuffers buffers = _memory.Responses;
+        MemoryShare pool = _memory.Budget.Clients;
+        if (TryTakeSpare(pool, size * CopiesInBuffer))
+        {
+            return new HeldBytes(pool.Release, size * CopiesInBuffer, buffers.Watch(Abort));
+        }
+
         long bytes = size * WholeResponses.CopiesAsJson;
         await buffers.TakeAsync(bytes, TimeSpan.MaxValue, cancellation);
         return new HeldBytes(buffers.Share.Release, bytes, buffers.Watch(Abort));
@@ -47,6 +57,22 @@ internal sealed class HubOutput(HubCallerContext caller, HttpContext http)
             http.Abort();
             caller.Abort();
         }
+    }
+
+    /// <summary>
+    /// Items of clients that do not read would delay all responses in their share. So they use the pool while half of it stays free for
+    /// new connections.
+    /// </summary>
+    private static bool TryTakeSpare(MemoryShare pool, long bytes)
+    {
+        pool.Take(bytes);
+        if (pool.UsedBytes <= pool.LimitBytes / 2)
+        {
+            return true;
+        }
+
+        pool.Release(bytes);
+        return false;
     }
 }
 
