@@ -378,7 +378,8 @@ internal static class PlanText
                 : endAlike
                     ? "The data sets end with the same write, so only their keys can show which one is correct. "
                         + "Compare the keys on each member's dashboard."
-                : $"The highest revision is that of {first}, but there is no proof that it includes the writes of {others}.",
+                : $"The highest revision is that of {first}, but there is no proof that it includes the writes of {others}. "
+                    + "A restore raises the revision too, so also compare the times and the key counts.",
             .. DescribeClusters(plan),
             "Choose one timeline. Writes that exist only on another timeline will be missing from the cluster, "
                 + "so keep the data that you set aside.",

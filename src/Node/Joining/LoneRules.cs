@@ -55,9 +55,9 @@ internal static class LoneRules
     public static JoinReason? Explain(LoneVerdict verdict, JoinSettings settings, int configuredSize)
     {
         string alone = $"This member runs as a single-member cluster, although its settings name {configuredSize} members.";
-        string toDrop = $"If the others have the data to keep, {RecoverySteps.MoveData(settings.DataDirectory)}, and restart this member.";
+        string toDrop = $"If the others have the data to keep, stop this member, {RestartReasons.ToJoin(settings)}.";
         string toKeep = "If no other member has data that you need, "
-            + (settings.RunsWithJoin ? "" : "give all members --join instead of --initial-cluster. Then ")
+            + (settings.RunsWithJoin ? "" : "give all members --join and --cluster-size instead of --initial-cluster. Then ")
             + $"stop each of the others, {RecoverySteps.MoveData()}, and start it again.";
         return verdict switch
         {

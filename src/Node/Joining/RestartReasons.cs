@@ -55,7 +55,8 @@ internal static class RestartReasons
             + "If it has a newer data directory, start it with that. Otherwise wait until the other members serve, "
             + $"stop its service so that it does not restart, {ToJoin(settings)}";
 
-    private static string ToJoin(JoinSettings settings) => $"{RecoverySteps.MoveData(settings.DataDirectory)}, and "
+    /// <summary>How a process with unwanted data becomes a new member, as the end of a sentence.</summary>
+    public static string ToJoin(JoinSettings settings) => $"{RecoverySteps.MoveData(settings.DataDirectory)}, and "
         + (settings.RunsWithJoin ? "restart" : "add it as described under 'Replace a member' in docs/cluster.md");
 
     private static JoinReason Of(string cause, string nextStep) => new() { Cause = cause, NextStep = nextStep };

@@ -83,7 +83,8 @@ public static partial class DeniedAccess
         + $"If the member runs as user {owner}, run the same command as that user. Only if it runs as user {GetUser()}";
 
     private static string? AdviseOnParent(string closed) => FindOtherOwner(closed) is { } owner
-        ? $"{DescribeOwners(closed, owner)}, and that directory is only for this member, run: {ChownCommand([closed])}"
+        ? $"{DescribeOwners(closed, owner)}, let it enter that directory. "
+            + $"If the directory is only for this member, run: {ChownCommand([closed])}"
         : null;
 
     /// <summary>The directory on the way to a path that may not be searched; null if there is none.</summary>

@@ -12,6 +12,7 @@ public sealed class StreamMemoryTests : ClusterTest
 {
     private const int LimitMiB = 256;
     private const int Large = MemoryLoads.LargeBytes;
+    private const string Delays = "webetcd_memory_share_delayed_total{share=\"responses\"}";
 
     /// <summary>Each write replaces all keys of the one before it, so a blocking read gets what a watcher gets.</summary>
     private static readonly (int Values, int ValueBytes)[] Writes = [(1, 100_000), (1, Large), (128, 5000)];
@@ -106,7 +107,7 @@ public sealed class StreamMemoryTests : ClusterTest
             Assert.True(await reading.ReceiveAsync(1, Large));
         }
 
-        Assert.Equal(0, await MemberMetrics.ReadAsync(_member, "webetcd_memory_share_delayed_total{share=\"responses\"}"));
+        Assert.Equal(0, await MemberMetrics.ReadAsync(_member, Delays));
     });
 
     [Theory]
@@ -118,7 +119,7 @@ public sealed class StreamMemoryTests : ClusterTest
         await WriteAsync("f", 1, 100_000);
 
         Assert.True(await reading.ReceiveAsync(1, 100_000));
-        Assert.Equal(0, await MemberMetrics.ReadAsync(_member, "webetcd_memory_share_delayed_total{share=\"responses\"}"));
+        Assert.Equal(0, await MemberMetrics.ReadAsync(_member, Delays));
     });
 
     [Theory]
@@ -126,7 +127,7 @@ public sealed class StreamMemoryTests : ClusterTest
     public Task Hub_clients_that_never_read_give_way_to_one_that_does(StreamKind kind) => RunAsync(async () =>
     {
         // These events use up the spare room of the pool, and then the share for responses.
-        for (int number = 0; await MemberMetrics.ReadAsync(_member, MemberMetrics.Used("responses")) <= 8 * Large; number++)
+        for (int number = 0; await MemberMetrics.ReadAsync(_member, Delays) == 0; number++)
         {
             Assert.InRange(number, 0, 100);
             await OpenAsync(kind, $"f{number}");
