@@ -17,6 +17,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private static readonly AsyncLocal<bool> IsUpdating = new();
 
     private readonly CancellationTokenSource _closed = new();
+    private string? _shownRefusal;
     private PageServices? _pageServices;
     private PageUser _user = null!;
     private IFollowService? _followService;
@@ -55,7 +56,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected bool HasNoLeader => ClusterSummary.Of(Feed.View) is { Health: ClusterHealth.Unavailable, Voters: > 0 };
 
     /// <summary>Why the cluster cannot be changed now; null when it can. Controls that change something are disabled and show this as their title.</summary>
-    private protected string? ClusterRefusal =>
+    private protected string? ClusterRefusal => _shownRefusal = CurrentRefusal;
+
+    private string? CurrentRefusal =>
         IsReadOnly ? _pageServices!.ReadOnlyError.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
 
     /// <summary>What <c>webetcd console</c> shows; null on a member of a cluster. The view of <see cref="Feed"/> then describes only a copy.</summary>
@@ -237,7 +240,15 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private Task OnClusterChangedAsync() => UpdateAsync(async () =>
     {
         IsUpdating.Value = true;
+
+        // Some components render only for new data, and would keep their controls disabled after the quorum has returned.
+        bool isOutdated = _shownRefusal is not null && _shownRefusal != CurrentRefusal;
         await ClusterChangedAsync();
+        if (isOutdated)
+        {
+            _shownRefusal = null;
+            StateHasChanged();
+        }
     });
 
     private void OnRightsChanged() => RightsChanged(_user.Rights);

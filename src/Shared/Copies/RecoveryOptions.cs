@@ -46,7 +46,8 @@ internal sealed class RecoveryOptions
     private Place PlaceOf(DataCopy copy)
     {
         MemberState state = copy.State;
-        KnownMember member = state.Own ?? MemberNames.FindRow(copy, _facts.Copies) ?? new KnownMember(state.MemberId, copy.Name, []);
+        KnownMember? listed = state.IsRemoved ? MemberNames.FindRow(copy, _facts.Copies) : null;
+        KnownMember member = state.Own ?? listed ?? new KnownMember(state.MemberId, copy.Name, []);
         member = member with { Name = copy.Name, DataDirectory = copy.DataDirectory, LogDirectory = state.LogDirectory };
 
         // Members that were each restored alone all have the same recorded URL.
