@@ -129,8 +129,8 @@ public sealed class StreamMemoryTests : ClusterTest
         // These events use up the spare room of the pool, and then the share for responses.
         for (int number = 0; await MemberMetrics.ReadAsync(_member, Delays) == 0; number++)
         {
-            Assert.InRange(number, 0, 100);
-            await OpenAsync(kind, $"f{number}");
+            Assert.InRange(number, 0, 20);
+            await OpenCrowdAsync(kind, 8, $"f{number}");
             await WriteAsync($"f{number}", 1, Large);
         }
 
@@ -173,8 +173,8 @@ public sealed class StreamMemoryTests : ClusterTest
         Tell(monitor.ToString());
     }
 
-    private Task OpenCrowdAsync(StreamKind kind, int count) =>
-        Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, _) => await OpenAsync(kind, "f"));
+    private Task OpenCrowdAsync(StreamKind kind, int count, string folder = "f") =>
+        Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = 16 }, async (_, _) => await OpenAsync(kind, folder));
 
     private async Task<StreamClient> OpenAsync(StreamKind kind, string folder)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
@@ -38,7 +39,7 @@ public sealed class ProxyRecipeTests : ClusterTest
         }
 
         // A watch behind an incomplete recipe begins last. When nginx has cut it, every default limit has passed for the others.
-        await CheckWatchesAsync(member, proxy, roots, async () =>
+        await CheckWatchesAsync(member, proxy, roots, HttpVersion.Version11, async () =>
         {
             using var client = new EtcdClient(proxy.Addresses[3].ToString(), Trusting(proxy));
             using EtcdStream watch = await WatchAsync(client);
@@ -54,7 +55,9 @@ public sealed class ProxyRecipeTests : ClusterTest
         await using ReverseProxy proxy = await ReverseProxy.StartCaddyAsync(new Uri(member.Ports.ClientUrl));
 
         await CheckKeysAsync(member, proxy, proxy.Root);
-        await CheckWatchesAsync(member, proxy, [proxy.Root], static () => Task.CompletedTask);
+
+        // Over HTTP/1.1, Caddy 2.6 sometimes cuts a response that begins while it still forwards the request.
+        await CheckWatchesAsync(member, proxy, [proxy.Root], HttpVersion.Version20, static () => Task.CompletedTask);
     }
 
     private static async Task CheckKeysAsync(ClusterMember member, ReverseProxy proxy, Uri root)
@@ -73,7 +76,7 @@ public sealed class ProxyRecipeTests : ClusterTest
     }
 
     /// <summary>Watches over gRPC at the proxy's root, and over HTTP at each of the roots.</summary>
-    private static async Task CheckWatchesAsync(ClusterMember member, ReverseProxy proxy, Uri[] roots, Func<Task> stayIdle)
+    private static async Task CheckWatchesAsync(ClusterMember member, ReverseProxy proxy, Uri[] roots, Version version, Func<Task> stayIdle)
     {
         using HttpClient http = CreateClient(proxy);
         using var client = new EtcdClient(proxy.Root.ToString(), Trusting(proxy));
@@ -81,7 +84,7 @@ public sealed class ProxyRecipeTests : ClusterTest
         List<StreamReader> readers = [];
         foreach (Uri root in roots)
         {
-            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(root, "v3/watch"));
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(root, "v3/watch")) { Version = version };
             request.Content = new StringContent("""{"create_request":{"key":"dw=="}}""");
             HttpResponseMessage response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancellation);
             readers.Add(new StreamReader(await response.Content.ReadAsStreamAsync(Cancellation)));
