@@ -1,6 +1,5 @@
 using Bunit;
 using WebEtcd.Dashboard.Pages.Keys;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 
