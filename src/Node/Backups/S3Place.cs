@@ -28,7 +28,7 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
                 (client, timeout) => client.ListObjectsV2Async(request, timeout), S3Deadlines.Request, cancellation);
             files.AddRange((page.S3Objects ?? [])
                 .Where(file => file.Key.Length > Prefix.Length)
-                .Select(file => new StoredFile(file.Key[Prefix.Length..], file.Size ?? 0, file.LastModified ?? default)));
+                .Select(file => new StoredFile(file.Key[Prefix.Length..], file.Size ?? 0, file.LastModified ?? DateTime.UnixEpoch)));
             request.ContinuationToken = NextTokenOf(page, request.ContinuationToken);
         }
         while (request.ContinuationToken is not null);
