@@ -96,7 +96,9 @@ internal sealed class S3Upload(S3Calls calls)
     }
 
     private static MemoryStream StreamOf(ReadOnlyMemory<byte> part) =>
-        System.Runtime.InteropServices.MemoryMarshal.TryGetArray(part, out ArraySegment<byte> bytes) ? new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false) : new MemoryStream(part.ToArray());
+        System.Runtime.InteropServices.MemoryMarshal.TryGetArray(part, out ArraySegment<byte> bytes)
+            ? new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false)
+            : new MemoryStream(part.ToArray());
 
     /// <summary>Returns the MD5 of a part, since all stores support MD5, and buckets with a retention period require it.</summary>
     [SuppressMessage("Security", "CA5351", Justification = "It only detects transmission errors; encryption authenticates the content.")]

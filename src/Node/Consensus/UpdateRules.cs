@@ -1,7 +1,7 @@
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>The connections between the judging member and another voter. One whose URL has left the record counts as closed.</summary>
-/// <param name="ReachedAt">The URL of the judging member's connection to the voter; null if there is none.</param>
+/// <param name="ReachedAt">The URL of the judging member's connection to the voter; null while disconnected.</param>
 /// <param name="HasInbound">Whether the voter is connected to the judging member.</param>
 internal sealed record VoterLink(ulong Id, Uri? ReachedAt, bool HasInbound);
 

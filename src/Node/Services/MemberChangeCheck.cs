@@ -58,7 +58,7 @@ internal sealed class MemberChangeCheck(ReadIndexCoordinator reads, ConsensusSta
     {
         if (!await reads.TryCatchUpAsync(cancellation))
         {
-            // Without a leader, no later list can be had. Callers repeat a change after "unhealthy cluster".
+            // Without a leader, the member cannot get a newer member list. Callers repeat a change after "unhealthy cluster".
             throw new EtcdException(state.LeaderId == 0 ? first : ListIsBehind);
         }
     }

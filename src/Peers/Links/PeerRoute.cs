@@ -124,8 +124,8 @@ internal sealed class PeerRoute(ulong peer, PeerUrls urls, PeerContext context, 
     }
 
     /// <summary>
-    /// Dials the newer URLs in the hello of the peer's open connection. Returns null if there are none, or if they fail. A refusal has no
-    /// effect on this member, as at a fallback.
+    /// Dials the newer URLs in the hello of the peer's open connection. Returns null if the hello has no newer URL or every dial fails.
+    /// A refusal has no effect on this member, as at a fallback.
     /// </summary>
     public (Uri Url, PeerConnection Connection)? TryClaim(CancellationToken stop)
     {

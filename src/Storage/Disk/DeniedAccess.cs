@@ -87,7 +87,7 @@ public static partial class DeniedAccess
             + $"If the directory is only for this member, run: {ChownCommand([closed])}"
         : null;
 
-    /// <summary>The directory on the way to a path that may not be searched; null if there is none.</summary>
+    /// <summary>The ancestor of a path that the process may not search; null if no such directory is found.</summary>
     private static string? FindClosedParent(string path)
     {
         string real = RealPath.Of(path);

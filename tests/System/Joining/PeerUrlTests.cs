@@ -26,7 +26,7 @@ public sealed partial class PeerUrlTests : ClusterTest
 
         foreach (ClusterMember through in cluster.Members)
         {
-            // A member that cannot catch up names nobody. On a busy machine, that can be any member.
+            // The refusal of a member that cannot catch up names no voter. On a busy machine, that can be any member.
             await Eventually.TrueAsync($"the refusal of {through.Name}", async () =>
             {
                 Answer<MemberUpdateResponse> answer = await through.Client.MemberUpdateAsync(next.Id, NewUrl());

@@ -52,7 +52,7 @@ internal static class PruningRules
 
     /// <summary>
     /// A member's newest good backup that has a base. A continuous backup needs it until a later one has a base. A listing without any
-    /// base may be wrong, so the backup before the newest one is taken then. Null if there is none.
+    /// base may be wrong, so the backup before the newest one is taken then. Null if no such backup is listed.
     /// </summary>
     /// <inheritdoc cref="FindOldBackups"/>
     public static string? FindLastBase(Ownership place, string[] prefixes, DateTimeOffset savedAt)

@@ -79,7 +79,8 @@ internal sealed class EmptyNodeLab : IAsyncDisposable
     public bool HasAudited(string method, string text)
     {
         using StreamReader file = new(new FileStream(AuditFile, FileMode.OpenOrCreate, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
-        return file.ReadToEnd().Split('\n').Any(line => line.Contains($"\"{method}\"", StringComparison.Ordinal) && line.Contains(text, StringComparison.Ordinal));
+        return file.ReadToEnd().Split('\n')
+            .Any(line => line.Contains($"\"{method}\"", StringComparison.Ordinal) && line.Contains(text, StringComparison.Ordinal));
     }
 
     /// <summary>Describes all that a call can change in the cluster.</summary>
