@@ -16,6 +16,8 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
 
     public string Address => Path.GetFullPath(directory);
 
+    public bool RepeatsReads => false;
+
     /// <summary>The free space of the directory, which must exist.</summary>
     public long FreeBytes => _disk.FreeBytes(Address);
 

@@ -6,6 +6,9 @@ internal interface IBackupPlace
     /// <summary>The path of the directory, or the s3:// address of the folder, for messages.</summary>
     string Address { get; }
 
+    /// <summary>Whether a read that fails has already been repeated.</summary>
+    bool RepeatsReads { get; }
+
     string AddressOf(string name);
 
     /// <summary>A folder in this place. <see cref="ListAsync"/> does not show its files.</summary>

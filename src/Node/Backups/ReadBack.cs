@@ -29,9 +29,12 @@ internal static class ReadBack
         }
     }
 
-    /// <summary>Reads a file whose saving has failed. Returns true if it is intact, and false if it is wrong or does not exist.</summary>
+    /// <summary>Reads a file whose saving has failed.</summary>
+    /// <returns>True if it is intact, false if it is wrong or does not exist, and null if the bucket does not say whether it exists.</returns>
+    /// <param name="isUploaded">Whether the bucket has confirmed the upload.</param>
     /// <exception cref="IOException">It still cannot be read.</exception>
-    public static async Task<bool> RetryAsync(IBackupPlace place, string name, Func<Stream, Task> check, CancellationToken cancellation)
+    public static async Task<bool?> RetryAsync(
+        IBackupPlace place, string name, bool isUploaded, Func<Stream, Task> check, CancellationToken cancellation)
     {
         try
         {
@@ -41,6 +44,11 @@ internal static class ReadBack
         catch (IOException error) when (error is WrongContentException or FileNotFoundException)
         {
             return false;
+        }
+        catch (IOException error) when (!isUploaded && PlaceErrors.IsRefusal(error))
+        {
+            // S3 gives this answer for a missing file if the credentials may not list.
+            return null;
         }
     }
 

@@ -12,6 +12,8 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
 
     public string Address => folder.ToString();
 
+    public bool RepeatsReads => true;
+
     private string Prefix => folder.Path.Length == 0 ? "" : folder.Path + "/";
 
     public string AddressOf(string name) => folder.Inner(name).ToString();

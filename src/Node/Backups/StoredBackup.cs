@@ -64,12 +64,18 @@ internal sealed class StoredBackup(string address, Func<bool, BackupKey?> choose
             local.Position = 0;
         }
 
+        return await CopyAsync(ReadAsync(stored, cancellation), scratch);
+    }
+
+    /// <summary>Writes the content of the backup to a temporary copy, which is deleted when the result is disposed.</summary>
+    public async Task<IDiskFile> CopyAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> content, ScratchFiles scratch)
+    {
         IDiskFile copy = scratch.Create();
         try
         {
             long offset = 0;
             long nextSpaceCheck = 0;
-            await foreach (ReadOnlyMemory<byte> part in ReadAsync(stored, cancellation))
+            await foreach (ReadOnlyMemory<byte> part in content)
             {
                 if (offset >= nextSpaceCheck)
                 {
@@ -150,12 +156,15 @@ internal sealed class StoredBackup(string address, Func<bool, BackupKey?> choose
 
     private static BackupKey? RequireMatch(string address, BackupKey? key, bool isEncrypted) => (isEncrypted, key) switch
     {
-        (true, null) => throw new IOException($"{address} is encrypted: give its key with --key-file."),
+        (true, null) => throw new KeyMismatchException($"{address} is encrypted: give its key with --key-file."),
         // Otherwise anyone with write access to the directory or bucket could replace an encrypted backup with a forged backup.
-        (false, not null) => throw new IOException($"{address} is not encrypted, although a key is given. To accept it, omit --key-file."),
+        (false, not null) => throw new KeyMismatchException($"{address} is not encrypted, although a key is given. To accept it, omit --key-file."),
         _ => key,
     };
 }
+
+/// <summary>A file is encrypted and no key is given, or the reverse.</summary>
+internal sealed class KeyMismatchException(string message) : IOException(message);
 
 /// <summary>A file or its temporary copy, with the backup's address in error messages.</summary>
 internal sealed class NamedCopy(IDiskFile copy, string address) : IDiskFile

@@ -124,7 +124,8 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
             IBackupPlace opened = BackupPlaces.Open(place, backups.S3);
             place = opened.Address;
             OwnBackups own = await OwnBackups.FindAsync(opened, options.Member.Name, directoryId, DateTimeOffset.UtcNow, cancellation);
-            if (await ChooseAsync(opened, own.Names, cancellation) is ({ } backup, { } found))
+            BackupKey? key = new BackupKeyFile(backups.KeyFile).Read();
+            if (await AdvisedBackup.ChooseAsync(opened, key, own.Names, cancellation) is ({ } backup, { } found))
             {
                 string Advise(string loss, params string[] source) =>
                     $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
@@ -145,20 +146,6 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         string list = CommandText.Of(["webetcd", "snapshot", "list", place, .. access]);
         var choose = new RecoveryStep(StepKind.Restore, [], "Choose the newest backup that has this cluster's keys", list);
         return $"This is the only member, and {problem}.{RestoreSteps(memberId, [AnyBackup, .. access], choose)}";
-    }
-
-    /// <summary>Returns the address of the backup to restore, and a sentence that names it; nulls if none is sound.</summary>
-    private async Task<(string? Address, string? Sentence)> ChooseAsync(IBackupPlace place, IReadOnlyList<string> names, CancellationToken cancellation)
-    {
-        try
-        {
-            string? sound = await SoundBackups.FindNewestAsync(place, names, new BackupKeyFile(options.Backups.KeyFile).Read(), cancellation);
-            return sound is null ? default : (place.AddressOf(sound), $"Its newest intact backup is {place.AddressOf(sound)}.");
-        }
-        catch (OperationCanceledException) when (names.Count > 0)
-        {
-            return (place.AddressOf(names[0]), $"Its newest backup is {place.AddressOf(names[0])}, which the restore verifies.");
-        }
     }
 
     private string RestoreSteps(ulong memberId, string[] source, params RecoveryStep[] firstSteps)

@@ -1,5 +1,5 @@
-using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;

@@ -1,10 +1,11 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 
 namespace WebEtcd.Node.Restores;
 
-/// <param name="IsRestorable">Whether any moment of any chain can be restored. Files that were not checked count by their names.</param>
+/// <param name="IsRestorable">Whether any moment of any chain can be restored. Files that were not checked or not read count by their names.</param>
 /// <param name="Failure">Why the files of the scope cannot be relied on; null if all were read and are intact.</param>
 internal sealed record ChainReport(string Text, bool IsRestorable, string? Failure = null);
 
@@ -23,7 +24,10 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 {
     private const int MaxNamedFiles = 10;
 
-    private readonly FileCheck _files = new(store, key);
+    private readonly FileCheck _encrypted = new(new BackupFileReader(store, key));
+
+    /// <summary>A restore with a key refuses these chains, but the list still shows whether they are intact.</summary>
+    private readonly FileCheck _unencrypted = new(new BackupFileReader(store, key: null));
 
     /// <summary>The beginning of the name of the chain to check; empty for all.</summary>
     public string Chain { get; init; } = "";
@@ -39,13 +43,14 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         for (int listing = 1; ; listing++)
         {
-            _files.BeginListing();
+            _encrypted.OnListed(place.Stamps);
+            _unencrypted.OnListed(place.Stamps);
             IReadOnlyList<BackupChain> chains = place.FindChains(Chain, store.Place.Address);
             ChainVerdict verdict = await place.CompareAsync(store.Place, key, chains, cancellation);
             LatestChoice latest = new RestoreRules().ChooseLatest(place, verdict, founders: null);
             await ReadAsync(Scope == CheckScope.Latest ? [latest.Chain] : chains, deadline.Token);
             cancellation.ThrowIfCancellationRequested();
-            if (!_files.HasMissingFiles || listing == FileCheck.MaxListings)
+            if (!(_encrypted.Verdicts.HasGoneFiles || _unencrypted.Verdicts.HasGoneFiles) || listing == FileCheck.MaxListings)
             {
                 return Report(await place.WithKeyCountsAsync(store, key, cancellation), verdict, latest);
             }
@@ -54,11 +59,12 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         }
     }
 
-    /// <summary>The files of the last state that a chain can restore, its full backup first.</summary>
-    private static IEnumerable<ChainFile> FilesOfEnd(BackupChain chain) =>
-        chain.Periods is [.., { } last] ? last.FilesOfEnd : [];
-
     private static string ExplainRefusedKey(BackupChain chain) => $"chain {chain.Name} is not encrypted, although a key is given";
+
+    private static IEnumerable<string> Name(string label, IEnumerable<FileVerdict> verdicts) =>
+        verdicts.Take(MaxNamedFiles).Select(verdict => $"  {label}: {verdict.Problem}");
+
+    private FileCheck FilesOf(BackupChain chain) => chain.Last.IsEncrypted ? _encrypted : _unencrypted;
 
     /// <summary>In the order of their worth. A damaged full backup costs more moments than a damaged piece.</summary>
     private async Task ReadAsync(IEnumerable<BackupChain> chains, CancellationToken deadline)
@@ -66,15 +72,20 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         BackupChain[] readable = [.. chains.Where(chain => !chain.Last.IsEncrypted || key is not null)];
         foreach (BackupChain chain in readable)
         {
-            await _files.FindLastPeriodAsync(chain, deadline);
+            await FilesOf(chain).CheckEndAsync(chain, deadline);
         }
 
         if (Scope == CheckScope.All)
         {
-            await _files.ReadAsync(readable.SelectMany(static chain => chain.Files).OrderBy(static file => file.Backup is null), deadline);
             foreach (BackupChain chain in readable)
             {
-                await _files.CheckEarlierLinksAsync(chain, deadline);
+                await FilesOf(chain).ReadAsync(chain, chain.Files.Where(static file => file.Backup is not null), deadline);
+            }
+
+            foreach (BackupChain chain in readable)
+            {
+                await FilesOf(chain).ReadAsync(chain, chain.Files, deadline);
+                await FilesOf(chain).CheckEarlierLinksAsync(chain, deadline);
             }
         }
     }
@@ -82,10 +93,17 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
     private ChainReport Report(PlaceListing place, ChainVerdict verdict, LatestChoice latest)
     {
         IReadOnlyList<BackupChain> chains = verdict.Chains;
-        string? obstacle = FindObstacle(verdict, latest);
-        bool hasDamage = FilesOfEnd(latest.Chain).Any(file => _files.HarmlessDamageOf(file) is not null);
+        FileCheck files = FilesOf(latest.Chain);
+        RestoreRoute? route = files.RouteToEnd(latest.Chain);
+        string? obstacle = FindObstacle(verdict, latest, route);
+        bool hasDamage = route?.Plan?.Files.Any(file => files.Verdicts.Of(file) is { Problem.Length: > 0 }) == true;
         string result = obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files {(hasDamage ? "can be used" : "are intact")}";
         List<string> lines = [$"--at latest: {result}"];
+        if (route is { Kind: RouteKind.Unread })
+        {
+            lines.Add($"  {RouteText.Explain(route, latest.Chain.End.Revision)}");
+        }
+
         if (latest.Outcome == LatestOutcome.Unclear)
         {
             lines.AddRange(new RestoreRequest().ChoicesOf(verdict).Select(static choice => $"  {PlaceText.FlagsOf(choice)}"));
@@ -112,37 +130,46 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             lines.Add(others);
         }
 
+        if (place.UnusableNotes.Count > 0)
+        {
+            lines.Add("backup notes, without which a restore also works");
+            lines.AddRange(Name("left out", place.UnusableNotes.Where(static note => note.Kind != Verdict.NotRead)));
+            lines.AddRange(Name("not read", place.UnusableNotes.Where(static note => note.Kind == Verdict.NotRead)));
+        }
+
         string? ofChains = Scope == CheckScope.All ? reports.Select(static report => report.Failure).FirstOrDefault(static text => text is not null) : null;
         string cause = latest.Outcome == LatestOutcome.Incomplete && ofChains is not null ? $"; {ofChains}" : "";
-        string? failure = obstacle is null ? ofChains : $"--at latest {obstacle}{cause}";
+        string? failure = obstacle is null ? ofChains ?? FindFailureOfNotes(place) : $"--at latest {obstacle}{cause}";
         return new ChainReport(string.Join('\n', lines), reports.Exists(static report => report.IsRestorable), failure);
     }
 
-    /// <summary>Why <c>--at latest</c> fails, may fail, or needs other files; null if it works.</summary>
-    private string? FindObstacle(ChainVerdict verdict, LatestChoice latest) => latest.Outcome switch
-    {
-        LatestOutcome.Unclear => "needs --chain, since several clusters have saved changes here",
-        LatestOutcome.Incomplete => "fails, since a file is missing",
-        LatestOutcome.Forked => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",
-        _ when IsKeyRefused(latest.Chain) => $"fails, since {ExplainRefusedKey(latest.Chain)}",
-        _ when FilesOfEnd(latest.Chain).Any(HasProblem) => ExplainUnusableFile(latest.Chain),
-        _ when !FilesOfEnd(latest.Chain).All(_files.IsChecked) => $"takes chain {latest.Chain.Name}, whose files were not all checked",
-        _ => null,
-    };
+    /// <summary>A rule of a bucket may archive old notes, which is no failure.</summary>
+    private string? FindFailureOfNotes(PlaceListing place) =>
+        place.UnusableNotes.Any(static note => note is { Kind: Verdict.NotRead, IsRefused: false }) ? "a backup note could not be read; try again"
+        : Scope == CheckScope.All && place.UnusableNotes.Any(static note => note.Kind == Verdict.Damaged) ? "a backup note is damaged"
+        : null;
 
-    private bool HasProblem(ChainFile file) => _files.ProblemOf(file) is not null;
+    /// <summary>Why <c>--at latest</c> fails, may fail, or needs other files; null if it works.</summary>
+    private string? FindObstacle(ChainVerdict verdict, LatestChoice latest, RestoreRoute? route)
+    {
+        BackupChain chain = latest.Chain;
+        bool isChecked = route?.Plan?.Files.All(FilesOf(chain).IsChecked) == true;
+        return (latest.Outcome, route?.Kind) switch
+        {
+            (LatestOutcome.Unclear, _) => "needs --chain, since several clusters have saved changes here",
+            (LatestOutcome.Incomplete, _) => "fails, since a file is missing",
+            (LatestOutcome.Forked, _) => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",
+            _ when IsKeyRefused(chain) => $"fails, since {ExplainRefusedKey(chain)}",
+            (_, RouteKind.Unread) => "fails for now, since a file could not be read; try again",
+            (_, RouteKind.Blocked) => "fails, since a file cannot be used",
+            (_, RouteKind.Detour) when isChecked => $"reaches chain {chain.Name} at {chain.End} with other files, since a file cannot be used",
+            (_, RouteKind.Detour) => "needs other files, which were not all checked, since a file cannot be used",
+            _ => isChecked ? null : $"takes chain {chain.Name}, whose files were not all checked",
+        };
+    }
 
     /// <summary>With a key, a restore refuses files that are not encrypted, because they may be forged.</summary>
     private bool IsKeyRefused(BackupChain chain) => key is not null && !chain.Last.IsEncrypted;
-
-    /// <summary>Plans as a restore does when it meets such a file.</summary>
-    private string ExplainUnusableFile(BackupChain chain) => RestorePlan.ToEndOf(chain.Periods[^1]).Without(chain, HasProblem) switch
-    {
-        null => "fails, since a file cannot be used",
-        { } other when other.Pieces.Append(other.Base).All(_files.IsChecked) =>
-            $"reaches chain {chain.Name} at {chain.End} with other files, since a file cannot be used",
-        _ => "needs other files, which were not all checked, since a file cannot be used",
-    };
 
     private ChainReport Report(PlaceListing place, BackupChain chain)
     {
@@ -153,21 +180,32 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             return new ChainReport($"{byNames}\n  not checked for damage: give the key with --key-file", chain.Periods.Count > 0, notChecked);
         }
 
-        // Each chain of a place may have another key.
+        FileCheck check = FilesOf(chain);
         ChainFile[] files = [.. chain.Files];
-        string[] problems = [.. files.Select(_files.ProblemOf).OfType<string>()];
-        if (chain.Last.IsEncrypted && !_files.HasDecrypted(chain) && problems.Length > 0)
+        FileVerdict[] verdicts = [.. files.Select(check.Verdicts.Of).OfType<FileVerdict>()];
+        FileVerdict[] unread = Array.FindAll(verdicts, static verdict => verdict.Kind == Verdict.NotRead);
+        FileVerdict[] lost = Array.FindAll(verdicts, static verdict => verdict.Kind is not (Verdict.Intact or Verdict.NotRead));
+        FileVerdict[] harmless = Array.FindAll(verdicts, static verdict => verdict is { Kind: Verdict.Intact, Problem.Length: > 0 });
+        IReadOnlyList<CoveredPeriod> periods =
+            chain.PeriodsWithout(file => check.Verdicts.Of(file) is { Kind: not (Verdict.Intact or Verdict.NotRead) });
+
+        // Each chain of a place may have another key.
+        if (chain.Last.IsEncrypted && Array.Find(lost, static verdict => verdict.Kind == Verdict.OtherKey) is { } closed)
         {
-            return new ChainReport($"{byNames}\n  not checked for damage: {problems[0]}", IsRestorable: false, notChecked);
+            return new ChainReport($"{byNames}\n  not checked for damage: {closed.Problem}", unread.Length > 0 && periods.Count > 0, notChecked);
         }
 
-        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(file => _files.ProblemOf(file) is not null);
-        List<string> lines = [PlaceText.Describe(place, chain, periods)];
-        lines.AddRange(problems.Take(MaxNamedFiles).Select(static problem => $"  left out: {problem}"));
-        if (problems.Length > 0)
+        List<string> lines = [PlaceText.Describe(place, chain, periods), .. Name("left out", lost)];
+        if (lost.Any(static verdict => verdict.Kind != Verdict.Gone))
         {
-            lines.Add($"  files left out: {problems.Length}. Replace the damaged files or move them away, "
+            lines.Add($"  files left out: {lost.Length}. Replace the damaged files or move them away, "
                 + "because a restore may otherwise still use them");
+        }
+
+        lines.AddRange(Name("not read", unread));
+        if (unread.Length > 0)
+        {
+            lines.Add($"  files not read: {unread.Length}. They may be intact, and count by their names above. Keep them, and try again");
         }
 
         if (IsKeyRefused(chain))
@@ -175,19 +213,18 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             lines.Add("  not encrypted: to restore it, omit --key-file");
         }
 
-        string[] harmless = [.. files.Select(_files.HarmlessDamageOf).OfType<string>()];
-        lines.AddRange(harmless.Take(MaxNamedFiles).Select(static damage => $"  still usable: {damage}"));
-
-        int uncheckedCount = files.Count(file => !_files.IsChecked(file));
+        lines.AddRange(Name("still usable", harmless));
+        int uncheckedCount = files.Length - verdicts.Length;
         if (uncheckedCount > 0)
         {
             string limit = maxTime == Timeout.InfiniteTimeSpan ? "" : $" within {maxTime.TotalSeconds:0} s";
             lines.Add($"  not checked for damage{limit}: {uncheckedCount} of {files.Length} files; --check all reads them");
         }
 
-        string? failure = problems.Length + harmless.Length > 0 ? $"files of chain {chain.Name} are damaged, or belong to another timeline"
+        string? failure = lost.Length + harmless.Length > 0 ? $"files of chain {chain.Name} are damaged or gone, or belong to another timeline"
             : !RestoreRules.IsCompleteToItsEnd(chain, periods) || periods.Count > 1 ? DescribeGap(chain, periods)
             : IsKeyRefused(chain) ? ExplainRefusedKey(chain)
+            : unread.Length > 0 ? $"files of chain {chain.Name} could not be read; try again"
             : uncheckedCount > 0 ? notChecked
             : null;
         return new ChainReport(string.Join('\n', lines), periods.Count > 0, failure);

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.Shared.Protos.Origins;
@@ -16,8 +17,7 @@ namespace WebEtcd.Node.Restores;
 /// Continues a full backup with pieces. Their records wait in a scratch file until the last compaction is known, and only those that it
 /// keeps are restored. So a restore needs no more memory than the cluster did, however long the chain is.
 /// </summary>
-internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan plan, BackupReader backup, ScratchFiles scratch, RestoreRules rules)
-    : IDisposable
+internal sealed class ChainReplay(BackupFileReader reader, RestorePlan plan, BackupReader backup, ScratchFiles scratch, RestoreRules rules) : IDisposable
 {
     private const long BytesBetweenSpaceChecks = 16 << 20;
 
@@ -44,7 +44,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
             {
                 marks = await ReadAsync(piece, known.To, cancellation);
             }
-            catch (FileNotFoundException) when (!_isInPiece)
+            catch (UnusableFileException failure) when (failure.Verdict.Kind == Verdict.Gone && !_isInPiece)
             {
                 if (!await path.TryReplaceAsync(piece, known.To, cancellation))
                 {
@@ -53,17 +53,11 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
 
                 continue;
             }
-            catch (Exception error) when (error is DamagedPieceException or InvalidProtocolBufferException)
-            {
-                string cause = error is DamagedPieceException ? error.Message : $"{store.AddressOf(piece)} is damaged: {error.Message}";
-                throw new UnusableFileException(piece,
-                    $"{cause} The last state before this change file is --at {known.To.Revision}.", error);
-            }
 
             var link = new ChainLink(known, knownMarkMs, piece, marks.ShownMs);
             if (!rules.Accepts(link))
             {
-                throw new UnusableFileException(piece, link.Explain(store));
+                throw new UnusableFileException(piece, FileVerdict.OfWrongLink(link, reader.Store));
             }
 
             (known, knownMarkMs) = (piece, marks.EndMs);
@@ -72,9 +66,9 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         if (known.To.Revision < plan.Revision)
         {
             // By its index the file has the wanted revision, but another timeline has reached that index with fewer writes.
-            throw new UnusableFileException(
-                known, $"{store.AddressOf(known)} belongs to a different timeline than revision {plan.Revision}. "
-                    + $"Its last state is --at {known.To.Revision}.");
+            string address = reader.Store.AddressOf(known);
+            string problem = $"{address} belongs to a different timeline than revision {plan.Revision}. Its last state is --at {known.To.Revision}.";
+            throw new UnusableFileException(known, new FileVerdict(Verdict.Damaged, address, problem) { IsWrongLink = true });
         }
 
         StateTables tables = _tables.Finish();
@@ -95,88 +89,43 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
 
     public void Dispose() => _spool.Dispose();
 
-    private static IEnumerable<(Revision Position, KeyValue Record)> WithPositions(CopiedRecords batch)
-    {
-        var next = new Revision(batch.NextRevision, batch.NextPosition);
-        foreach (KeyValue record in batch.Records)
-        {
-            Revision position = record.ModRevision == next.Main ? next : new Revision(record.ModRevision, 0);
-            next = position with { Sub = position.Sub + 1 };
-            yield return (position, record);
-        }
-    }
-
-    /// <summary>Other files may replace a piece that cannot be read. An error of the scratch file is not caught here.</summary>
-    private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<PieceFrame> frames, ChainFile piece, BackupPosition known)
-    {
-        try
-        {
-            return await frames.MoveNextAsync();
-        }
-        catch (Exception error) when (error is UnauthorizedAccessException or IOException and not (DamagedPieceException or FileNotFoundException))
-        {
-            throw new UnusableFileException(
-                piece,
-                $"{error.Message} Try again. The last state before this change file is --at {known.Revision}, which lacks all later changes.",
-                error);
-        }
-    }
-
     /// <summary>Returns the marks that the piece has for the known revision and for its own last one.</summary>
     /// <param name="known">The state so far. The piece may begin before it.</param>
     private async Task<(long ShownMs, long EndMs)> ReadAsync(ChainFile piece, BackupPosition known, CancellationToken cancellation)
     {
         _tables.BeginPiece();
         (long shownMs, long endMs) = (0, 0);
-        var last = new Revision(piece.From.Revision, -1);
-        await using IAsyncEnumerator<PieceFrame> frames = store.ReadAsync(piece, key, cancellation).GetAsyncEnumerator(cancellation);
-        while (await MoveNextAsync(frames, piece, known))
+        await foreach (IMessage message in reader.ReadAsync(piece, cancellation))
         {
             _isInPiece = true;
-            PieceFrame frame = frames.Current;
-            switch (frame.Kind)
+            switch (message)
             {
-                case FrameKind.Header:
-                    PieceHeader header = PieceHeader.Parser.ParseFrom(frame.Message.Span);
+                case PieceHeader header:
                     (shownMs, endMs) = (ChainLink.MarkOf(known.Revision, header), header.ToRevisionTimeMs);
                     break;
-                case FrameKind.Records:
-                    last = AddRecords(CopiedRecords.Parser.ParseFrom(frame.Message.Span), last, known.Revision, piece);
+                case CopiedRecords batch:
+                    AddRecords(batch, known.Revision);
                     break;
-                case FrameKind.Origins:
-                    OriginBlockRow block = OriginBlockRow.Parser.ParseFrom(frame.Message.Span);
+                case OriginBlockRow block:
                     shownMs = shownMs != 0 ? shownMs : ChainLink.MarkOf(known.Revision, block);
                     Spool(FrameKind.Origins, block);
                     break;
-                case FrameKind.TableChange when TableChange.Parser.ParseFrom(frame.Message.Span) is { } change
-                    && change.Index > known.Index && change.Index <= plan.MaxIndex:
+                case TableChange change when change.Index > known.Index && change.Index <= plan.MaxIndex:
                     _tables.Apply(change);
                     break;
             }
-        }
-
-        if (last.Main != piece.To.Revision)
-        {
-            throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: it ends with revision {last.Main}.");
         }
 
         _isInPiece = false;
         return (shownMs, endMs);
     }
 
-    /// <summary>Checks that the records continue the last one, and keeps the wanted ones. Returns the position of the last record.</summary>
-    /// <param name="last">Has the position -1 at the beginning of a piece.</param>
-    private Revision AddRecords(CopiedRecords batch, Revision last, long knownRevision, ChainFile piece)
+    /// <summary>Keeps the records that are wanted and not yet known.</summary>
+    private void AddRecords(CopiedRecords batch, long knownRevision)
     {
         CopiedRecords? wanted = null;
-        foreach ((Revision position, KeyValue record) in WithPositions(batch))
+        foreach ((Revision position, KeyValue record) in PieceContent.WithPositions(batch))
         {
-            if (position != new Revision(last.Main + 1, 0) && (last.Sub < 0 || position != last with { Sub = last.Sub + 1 }))
-            {
-                throw new DamagedPieceException($"{store.AddressOf(piece)} is damaged: record {position} does not continue revision {last.Main}.");
-            }
-
-            last = position;
             if (position.Main > knownRevision && position.Main <= plan.Revision)
             {
                 wanted ??= new CopiedRecords { NextRevision = position.Main, NextPosition = position.Sub };
@@ -192,8 +141,6 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         {
             Spool(FrameKind.Records, wanted);
         }
-
-        return last;
     }
 
     private void Spool(FrameKind kind, IMessage message)
@@ -201,7 +148,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
         if (_spool.Length >= _nextSpaceCheck)
         {
             _nextSpaceCheck = _spool.Length + BytesBetweenSpaceChecks;
-            StoredBackup.RequireSpace(scratch, store.Place.Address);
+            StoredBackup.RequireSpace(scratch, reader.Store.Place.Address);
         }
 
         _spool.Add(kind, message);
@@ -216,7 +163,7 @@ internal sealed class ChainReplay(ChainStore store, BackupKey? key, RestorePlan 
 
         foreach (CopiedRecords batch in _spool.Read(FrameKind.Records).Select(CopiedRecords.Parser.ParseFrom))
         {
-            foreach ((Revision position, KeyValue record) in WithPositions(batch))
+            foreach ((Revision position, KeyValue record) in PieceContent.WithPositions(batch))
             {
                 yield return new RevisionRecord(position, RestoredState.RaftIndex, IsTombstone: record.Version == 0, record);
             }

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 
 namespace WebEtcd.Node.Restores;
 
@@ -31,7 +32,7 @@ internal sealed class PiecePath(ChainStore store, RestorePlan plan, Predicate<Ch
         while (_listingCount < FileCheck.MaxListings)
         {
             _listingCount++;
-            BackupChain? chain = (await store.ListAsync(cancellation)).FirstOrDefault(chain => chain.Id == gone.Chain);
+            BackupChain? chain = (await store.ListAsync(cancellation)).Chains.FirstOrDefault(chain => chain.Id == gone.Chain);
 
             // If the listing still has the piece, and nothing replaces it, the answer to its download may have been wrong.
             IReadOnlyList<ChainFile>? path = chain?.FindPath(reached.Index, target, piece => piece == gone || IsUnfit(piece))

@@ -1,6 +1,7 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos.Backups;
 
@@ -17,8 +18,13 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
     /// <summary>The number of keys at about the end of each chain, as far as <see cref="WithKeyCountsAsync"/> could read it.</summary>
     public IReadOnlyDictionary<ulong, long> KeyCounts { get; init; } = new Dictionary<ulong, long>();
 
+    public IReadOnlyDictionary<ChainFile, FileStamp> Stamps { get; init; } = new Dictionary<ChainFile, FileStamp>();
+
+    /// <summary>The notes that are damaged or were not read.</summary>
+    public IReadOnlyList<FileVerdict> UnusableNotes { get; init; } = [];
+
     /// <summary>Why clusters may be missing; null if all notes were read.</summary>
-    public string? Problem { get; init; }
+    public string? Problem => UnusableNotes.FirstOrDefault(static verdict => verdict.Kind == Verdict.NotRead)?.Problem;
 
     /// <summary>The highest revision that a client is known to have seen.</summary>
     public long HighestRevision => Chains.Select(static chain => chain.End.Revision)
@@ -28,21 +34,16 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
 
     public static async Task<PlaceListing> ReadAsync(IBackupPlace place, DateTimeOffset now, CancellationToken cancellation)
     {
-        BackupChain[] chains = [.. BackupChain.NewestFirst(await new ChainStore(place).ListAsync(cancellation), now)];
+        StampedChains listing = await new ChainStore(place).ListAsync(cancellation);
+        BackupChain[] chains = [.. BackupChain.NewestFirst(listing.Chains, now)];
         string[] backups = [.. (await place.ListAsync(cancellation)).Select(static file => file.Name).Where(BackupName.IsBackup)];
-        IReadOnlyList<StoredNote> notes = [];
-        string? problem = null;
-        try
+        NoteListing notes = await new NoteStore(place).ListReadableAsync(cancellation);
+        IReadOnlyList<Founding> foundings = Founding.Group(notes.Notes.Select(static stored => stored.Note));
+        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups)
         {
-            notes = await new NoteStore(place).ListAsync(refusal => problem = refusal.Message, cancellation);
-        }
-        catch (Exception refusal) when (PlaceErrors.IsRefusal(refusal))
-        {
-            problem = refusal.Message;
-        }
-
-        IReadOnlyList<Founding> foundings = Founding.Group(notes.Select(static stored => stored.Note));
-        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups) { Problem = problem };
+            Stamps = listing.Stamps,
+            UnusableNotes = notes.Unusable,
+        };
     }
 
     /// <summary>Reads the header of the file with which each chain's last restorable period ends.</summary>
@@ -54,12 +55,13 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
             ChainFile last = chain.Periods[^1].LastFile;
             try
             {
-                if (await store.ReadHeaderAsync(last, last.IsEncrypted ? key : null, cancellation) is { HasKeyCount: true } header)
+                var reader = new BackupFileReader(store, last.IsEncrypted ? key : null);
+                if (await reader.ReadHeaderAsync(last, cancellation) is { HasKeyCount: true } header)
                 {
                     counts[chain.Id] = header.KeyCount;
                 }
             }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            catch (UnusableFileException)
             {
                 // The chain has another key, or the file is damaged or merged. A check or a restore reports that.
             }

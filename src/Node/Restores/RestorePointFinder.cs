@@ -1,5 +1,5 @@
-using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Restores;
@@ -7,8 +7,9 @@ namespace WebEtcd.Node.Restores;
 /// <summary>Finds a revision or a time in the continuous backups of a place.</summary>
 /// <param name="remark">Receives what the user should know about the choice.</param>
 /// <param name="commandOf">Returns the command that restores a moment of a chain.</param>
+/// <param name="isFinal">See <see cref="TimeReader"/>.</param>
 internal sealed class RestorePointFinder(
-    ChainStore store, BackupKey? key, RestoreRules rules, Action<string> remark, Func<BackupChain, RestoreMoment, string> commandOf)
+    FileCheck files, Predicate<FileVerdict> isFinal, RestoreRules rules, Action<string> remark, Func<BackupChain, RestoreMoment, string> commandOf)
 {
     /// <param name="chains">The chains of the place that the user allows.</param>
     /// <exception cref="IOException">The moment is ambiguous, or is not covered.</exception>
@@ -80,14 +81,22 @@ internal sealed class RestorePointFinder(
             : "it is in a gap, where changes were not saved or a change file is missing";
     }
 
+    /// <summary>Says why a time is not covered without the unusable files, and names the last state before it.</summary>
+    private static string ExplainUnusable(TimeReader reader, BackupChain chain, long timeMs)
+    {
+        FileVerdict first = reader.Failures.OrderBy(verdict => verdict.Kind != Verdict.NotRead).First();
+        CoveredPeriod? before = reader.UsablePeriodsOf(chain).LastOrDefault(period => period.End.TimeMs <= timeMs);
+        return first.Kind == Verdict.OtherKey ? first.Problem : $"{RouteText.Explain(first)} {RouteText.DescribeLastState(before?.End, "all later changes")}";
+    }
+
     private async Task<RestorePlan?> PlanTimeAsync(BackupChain chain, long timeMs, CancellationToken cancellation)
     {
-        var reader = new TimeReader(store, key, timeMs);
+        var reader = new TimeReader(files, timeMs, isFinal);
         IReadOnlyList<PeriodTimes> periods = await reader.ReadAsync(chain, cancellation);
         TimeChoice choice = rules.ChooseRevision(periods, timeMs);
         if (choice.Outcome == TimeOutcome.NotCovered)
         {
-            return reader.Failures is [{ } first, ..] ? throw first : null;
+            return reader.Failures.Any() ? throw new IOException(ExplainUnusable(reader, chain, timeMs)) : null;
         }
 
         if (choice.Outcome == TimeOutcome.Ambiguous)
@@ -105,15 +114,15 @@ internal sealed class RestorePointFinder(
             // The revision alone would undo the later changes of users and leases.
             var end = new RestoreMoment(found.Revision) { Index = period.End.Index };
             throw new IOException(
-                string.Concat(reader.Failures.Select(unread => $"{unread.Message}\n"))
+                string.Concat(reader.Failures.Select(verdict => $"{RouteText.Explain(verdict)}\n"))
                 + $"Cannot tell which revision was current at {BackupPosition.TextOf(timeMs)}, "
                 + $"because a gap follows {Describe(found)}. This restores the last state before the gap:\n"
                 + PlaceText.ListChoices([commandOf(chain, end)]));
         }
 
-        foreach (UnusableFileException failure in reader.Failures)
+        foreach (FileVerdict failure in reader.Failures)
         {
-            remark($"The revision for this time was determined without a file that cannot be read: {failure.Message}");
+            remark($"The revision for this time was determined without a file that cannot be used: {failure.Problem}");
         }
 
         foreach (RevisionSpan jump in choice.Jumps)

@@ -1,11 +1,10 @@
-using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos.Backups;
-using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
@@ -40,29 +39,34 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     {
         RestoreMoment moment = request.At ?? throw new ArgumentException("The request has no moment.", nameof(request));
         using var opened = new OpenedBase();
+        var files = new FileCheck(new BackupFileReader(_store, key));
         for (int attempt = 1; ; attempt++)
         {
+            // The next listing may show another full backup, a new target for latest, or a gap. After the last one, a file that is gone is a gap.
+            bool isLastAttempt = attempt == MaxAttempts;
+            var reading = new Reading(files, opened, verdict => verdict.Kind != Verdict.Gone || isLastAttempt);
             try
             {
                 PlaceListing content = await PlaceListing.ReadAsync(place, time.GetUtcNow(), cancellation);
+                files.OnListed(content.Stamps);
                 content = content.Chains.Count > 1 ? await content.WithKeyCountsAsync(_store, key, cancellation) : content;
                 IReadOnlyList<BackupChain> chains = content.FindChains(request.Chain, place.Address);
                 if (!moment.IsLatest)
                 {
                     var finder = new RestorePointFinder(
-                        _store, key, Rules, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
+                        files, reading.IsFinal, Rules, remark, (chain, at) => CommandOf(request with { Chain = chain.Name, At = at }));
                     RestorePlan plan = await finder.PlanAsync(content, chains, moment, cancellation);
-                    return await RestoreAsync(content, plan, opened, timeMs: 0, request, target, cancellation);
+                    return await RestoreAsync(content, plan, reading, timeMs: 0, request, target, cancellation);
                 }
 
                 ChainVerdict verdict = await content.CompareAsync(place, key, chains, cancellation);
                 CoveredPeriod period = ChooseLatest(content, verdict, request, request.Chain.Length > 0 ? null : FoundersOf(target)).Periods[^1];
                 RestoreRequest exact = request with { At = new RestoreMoment(period.End.Revision) { Index = period.End.Index } };
-                return await RestoreAsync(content, RestorePlan.ToEndOf(period), opened, period.End.TimeMs, exact, target, cancellation);
+                return await RestoreAsync(content, RestorePlan.ToEndOf(period), reading, period.End.TimeMs, exact, target, cancellation);
             }
-            catch (FileNotFoundException) when (attempt < MaxAttempts)
+            catch (UnusableFileException failure) when (!reading.IsFinal(failure.Verdict))
             {
-                // The next listing shows another full backup, a new target for latest, or a gap.
+                // The place is listed again.
             }
             catch (InvalidProtocolBufferException error)
             {
@@ -89,7 +93,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             // The user may have the right to read this file only.
-            content = PlaceListing.Empty with { Problem = error.Message };
+            content = PlaceListing.Empty with { UnusableNotes = [new FileVerdict(Verdict.NotRead, place.Address, error.Message)] };
         }
 
         var backup = new BackupReader(file);
@@ -104,12 +108,6 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     {
         var start = ClusterStart.Found(target.Node);
         return new Founders([.. start.Founders.Select(static founder => founder.Id)], start.Identity.MemberId);
-    }
-
-    private static bool HasHash(IDiskFile file, ByteString expected)
-    {
-        Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
-        return BackupHash.IsThere(file) && file.Read(file.Length - hash.Length, hash) == hash.Length && hash.SequenceEqual(expected.Span);
     }
 
     private BackupChain ChooseLatest(PlaceListing content, ChainVerdict verdict, RestoreRequest request, Founders? founders)
@@ -154,72 +152,50 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     /// <summary>Members may have saved the same changes twice, and each has full backups. So other files may replace a damaged one.</summary>
     private async Task<RestoreResult> RestoreAsync(
         PlaceListing content,
-        RestorePlan plan,
-        OpenedBase opened,
+        RestorePlan wanted,
+        Reading reading,
         long timeMs,
         RestoreRequest request,
         RestoreTarget target,
         CancellationToken cancellation)
     {
-        BackupChain chain = content.Chains.First(chain => chain.Id == plan.Base.Chain);
-        List<UnusableFileException> failures = [];
-        for (RestorePlan? next = plan; next is not null; next = plan.Without(chain, IsUnusable))
+        BackupChain chain = content.Chains.First(chain => chain.Id == wanted.Base.Chain);
+        (BackupFileReader reader, FileVerdicts verdicts) = (reading.Files.Reader, reading.Files.Verdicts);
+        HashSet<ChainFile> avoided = [.. wanted.Files.Where(verdicts.IsUnusable)];
+        while (true)
         {
+            RestoreRoute route = RouteRules.Choose(chain, wanted, verdicts.Of);
+            RestorePlan plan = route.ReachesTarget ? route.Plan! : throw new IOException(RouteText.Explain(route, wanted.Revision));
             try
             {
-                ChainFile start = next.Base;
-                (IDiskFile file, long markMs) = await opened.GetAsync(start, () => OpenBaseAsync(start, request.SkipsHashCheck, cancellation));
-                using var replay = new ChainReplay(_store, key, next, new BackupReader(file), scratch, Rules);
-                var path = new PiecePath(_store, next, IsUnusable);
-                RestoredState state = await replay.ReadAsync(path, $"revision {next.Revision} of chain {chain.Name}", markMs, cancellation);
+                ChainFile start = plan.Base;
+                (IDiskFile file, long markMs) = await reading.Opened.GetAsync(start, () => OpenBaseAsync(reader, start, request, cancellation));
+                using var replay = new ChainReplay(reader, plan, new BackupReader(file), scratch, Rules);
+                var path = new PiecePath(_store, plan, verdicts.IsUnusable);
+                RestoredState state = await replay.ReadAsync(path, $"revision {plan.Revision} of chain {chain.Name}", markMs, cancellation);
                 ExplainTables(replay);
                 state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
                 RestoreResult result = await WriteAsync(content, chain, start.Backup!, state, request with { Chain = chain.Name }, target);
-                failures.ForEach(failure => remark(
-                    $"{AddressOf(failure)} could not be used. The same state was restored from other files."));
+                foreach (FileVerdict verdict in avoided.Select(verdicts.Of).OfType<FileVerdict>())
+                {
+                    remark($"{verdict.Address} could not be used. The same state was restored from other files.");
+                }
+
                 return result;
             }
-            catch (UnusableFileException failure)
+            catch (UnusableFileException failure) when (reading.IsFinal(failure.Verdict))
             {
-                failures.Add(failure);
+                avoided.Add(failure.File!);
+                await reading.Files.RecordAsync(chain, failure.File!, failure.Verdict, cancellation);
             }
         }
-
-        throw failures[0];
-
-        bool IsUnusable(ChainFile file) => failures.Exists(failure => failure.File == file);
     }
 
-    private string AddressOf(UnusableFileException failure) =>
-        failure.IsOfBackup ? place.AddressOf(failure.File.Backup!) : _store.AddressOf(failure.File);
-
-    private async Task<(IDiskFile File, long MarkMs)> OpenBaseAsync(ChainFile start, bool skipsHashCheck, CancellationToken cancellation)
+    private async Task<(IDiskFile File, long MarkMs)> OpenBaseAsync(
+        BackupFileReader reader, ChainFile start, RestoreRequest request, CancellationToken cancellation)
     {
-        IDiskFile? file = null;
-        PieceHeader? header = null;
-        try
-        {
-            header = await _store.ReadHeaderAsync(start, key, cancellation);
-            string address = place.AddressOf(start.Backup!);
-            await using Stream stored = await place.OpenAsync(start.Backup!, cancellation);
-            file = await new StoredBackup(address, key) { CheckCopy = CheckCopy }.OpenAsync(stored, scratch, cancellation);
-            if (!HasHash(file, header.BackupSha256))
-            {
-                throw new IOException($"{address} is not the full backup that the change files build on.");
-            }
-
-            if (!skipsHashCheck)
-            {
-                BackupHash.Verify(file);
-            }
-
-            return (file, header.ToRevisionTimeMs);
-        }
-        catch (Exception error) when (error is StorageException or UnauthorizedAccessException or IOException and not FileNotFoundException)
-        {
-            file?.Dispose();
-            throw new UnusableFileException(start, error.Message, error) { IsOfBackup = header is not null };
-        }
+        PieceHeader header = await reader.ReadHeaderAsync(start, cancellation);
+        return (await reader.OpenBackupAsync(start, header, request.SkipsHashCheck, scratch, CheckCopy, cancellation), header.ToRevisionTimeMs);
     }
 
     private void ExplainTables(ChainReplay replay)
@@ -285,6 +261,10 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 break;
         }
     }
+
+    /// <summary>What one attempt reads with.</summary>
+    /// <param name="IsFinal">Whether to go around a file with this verdict, instead of listing the place again.</param>
+    private sealed record Reading(FileCheck Files, OpenedBase Opened, Predicate<FileVerdict> IsFinal);
 
     /// <summary>The full backup that was opened last. A new plan with the same base does not download it again.</summary>
     private sealed class OpenedBase : IDisposable

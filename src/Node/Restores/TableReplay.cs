@@ -1,3 +1,4 @@
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.Shared.Protos.Tables;

@@ -1,5 +1,5 @@
-using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Protos.Origins;
 using WebEtcd.StateMachine.Mvcc;
 
@@ -9,13 +9,16 @@ namespace WebEtcd.Node.Restores;
 /// Reads the times of revisions that <see cref="TimeRules"/> needs for one wanted time. A chain may hold terabytes, so
 /// it begins with the pieces that the names suggest, and bisects until the revisions themselves enclose that time.
 /// </summary>
-internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
+/// <param name="isFinal">Whether to go around a file with this verdict. Otherwise its error is thrown.</param>
+internal sealed class TimeReader(FileCheck files, long timeMs, Predicate<FileVerdict> isFinal)
 {
     private readonly Dictionary<(ChainFile File, long AfterRevision), List<RevisionTime>> _read = [];
-    private readonly List<UnusableFileException> _failures = [];
+    private readonly List<ChainFile> _failures = [];
 
     /// <summary>The files that are damaged, unreadable or archived. The periods are those without them.</summary>
-    public IReadOnlyList<UnusableFileException> Failures => _failures;
+    public IEnumerable<FileVerdict> Failures => _failures.Select(file => files.Verdicts.Of(file)!);
+
+    public IReadOnlyList<CoveredPeriod> UsablePeriodsOf(BackupChain chain) => chain.PeriodsWithout(_failures.Contains);
 
     public async Task<IReadOnlyList<PeriodTimes>> ReadAsync(BackupChain chain, CancellationToken cancellation)
     {
@@ -24,29 +27,18 @@ internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
             try
             {
                 List<PeriodTimes> periods = [];
-                foreach (CoveredPeriod period in chain.PeriodsWithout(file => _failures.Exists(failure => failure.File == file)))
+                foreach (CoveredPeriod period in UsablePeriodsOf(chain))
                 {
                     periods.Add(await ReadPeriodAsync(period, cancellation));
                 }
 
                 return periods;
             }
-            catch (UnusableFileException failure)
+            catch (UnusableFileException failure) when (isFinal(failure.Verdict))
             {
-                _failures.Add(failure);
+                _failures.Add(failure.File!);
+                await files.RecordAsync(chain, failure.File!, failure.Verdict, cancellation);
             }
-        }
-    }
-
-    private static async Task<T> GuardAsync<T>(ChainFile file, Task<T> reading)
-    {
-        try
-        {
-            return await reading;
-        }
-        catch (Exception error) when (error is IOException and not FileNotFoundException || PlaceErrors.IsRefusal(error))
-        {
-            throw new UnusableFileException(file, error.Message, error);
         }
     }
 
@@ -56,7 +48,7 @@ internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
     private async Task<PeriodTimes> ReadPeriodAsync(CoveredPeriod period, CancellationToken cancellation)
     {
         ChainFile start = period.Bases[0];
-        long markMs = await GuardAsync(start, store.ReadMarkAsync(start, start.To.Revision, key, cancellation));
+        long markMs = await files.Reader.ReadMarkAsync(start, start.To.Revision, cancellation);
         (List<ChainFile> pieces, int[] next) = FindHints(period);
         SortedDictionary<int, List<RevisionTime>> known = [];
         while (next.Length > 0)
@@ -64,7 +56,7 @@ internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
             foreach (int number in next)
             {
                 long afterRevision = (number == 0 ? start : pieces[number - 1]).To.Revision;
-                known[number] = await GuardAsync(pieces[number], ReadPieceAsync(pieces[number], afterRevision, cancellation));
+                known[number] = await ReadPieceAsync(pieces[number], afterRevision, cancellation);
             }
 
             next =
@@ -112,9 +104,8 @@ internal sealed class TimeReader(ChainStore store, BackupKey? key, long timeMs)
         }
 
         times = [];
-        await foreach (PieceFrame frame in store.ReadAsync(piece, key, cancellation).Where(frame => frame.Kind == FrameKind.Origins))
+        await foreach (OriginBlockRow block in files.Reader.ReadTimesAsync(piece, cancellation).OfType<OriginBlockRow>())
         {
-            OriginBlockRow block = OriginBlockRow.Parser.ParseFrom(frame.Message.Span);
             foreach (RevisionTime next in OriginSlices.TimesOf(block).Where(time => time.Revision > afterRevision))
             {
                 if (times is [.., var before, var last] && !Matters(before.TimeMs, last.TimeMs) && !Matters(last.TimeMs, next.TimeMs))

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Protos.Backups;
 using static WebEtcd.Node.Tests.Backups.ListedFiles;
@@ -105,7 +106,10 @@ public sealed class ChoiceRulesTests
         ChainStanding[] chains = [Offering(ChainTo(1, 20)), isChainUsable ? Offering(ChainTo(2, 30)) : new ChainStanding(ChainTo(2, 30))];
         BackupStanding[] backups = backupProblem is null
             ? []
-            : [new BackupStanding(restored, note, IsNewest: true) { Problem = backupProblem.Length > 0 ? backupProblem : null }];
+            : [new BackupStanding(restored, note, IsNewest: true)
+            {
+                Problem = backupProblem.Length > 0 ? new FileVerdict(Verdict.Damaged, backupProblem) : null,
+            }];
 
         Assert.Equal(expected, ChoiceRules.Holds(new Succession(restored, new RestoreRecord()), chains, backups));
     }

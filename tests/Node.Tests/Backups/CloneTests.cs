@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
@@ -206,7 +207,8 @@ public sealed partial class CloneTests : IDisposable
         }
 
         ChainFile merged = ChainFiles.Select(Parse).Single(file => file is { From.Revision: 6, To.Revision: 8 });
-        long markMs = await new ChainStore(new DirectoryPlace(Place)).ReadMarkAsync(merged, 6, key: null, TestContext.Current.CancellationToken);
+        var reader = new BackupFileReader(new ChainStore(new DirectoryPlace(Place)), key: null);
+        long markMs = await reader.ReadMarkAsync(merged, 6, TestContext.Current.CancellationToken);
         Assert.Equal(member.Machine.Browser.OriginOf(6)!.TimeMs, markMs);
     }
 

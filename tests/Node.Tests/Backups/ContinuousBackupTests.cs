@@ -318,7 +318,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
             await File.WriteAllBytesAsync(piece, damaged, Cancellation);
             string error = await RefuseAsync("latest");
             Assert.Contains($"{piece} is damaged", error, StringComparison.Ordinal);
-            Assert.Contains("--at 2.", error, StringComparison.Ordinal);
+            Assert.Matches(@"--at 2@\d+, of \S+, which lacks revisions 3 to 4", error);
             string list = await RunAsync(0, "list", Place);
             Assert.Contains("(revision 2)\n  gap\n", list, StringComparison.Ordinal);
             Assert.Contains($"left out: {piece} is damaged", list, StringComparison.Ordinal);

@@ -128,6 +128,8 @@ public sealed class BackupResultTests : IDisposable
     {
         public string Address => "silent";
 
+        public bool RepeatsReads => true;
+
         public string AddressOf(string name) => name;
 
         public IBackupPlace Inner(string name) => this;

@@ -79,7 +79,7 @@ public sealed class RunningClusterTests(S3Environment bucket) : IDisposable
 
     [Theory]
     [InlineData(404, "NoSuchKey", "does not exist")]
-    [InlineData(400, "BadRequest", "Try again. The last state before this change file is --at 3")]
+    [InlineData(400, "BadRequest", "Try again. The last state that the other files reach is --at 3@")]
     public async Task A_piece_that_never_arrives_is_named(int status, string code, string words)
     {
         BackedUpNode member = await StartWithPiecesAsync();
@@ -110,6 +110,23 @@ public sealed class RunningClusterTests(S3Environment bucket) : IDisposable
         Assert.Equal((1, 1), (CountDownloads(unread), CountDownloads(".db")));
         string list = await RunAsync(4, "list", Place, $"--s3-endpoint={bucket.Server.Url}", "--check=latest");
         Assert.StartsWith("--at latest: reaches", list, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(".db", 1)]
+    [InlineData(".base", 1)]
+    [InlineData(".changes", 1)]
+    [InlineData(".json", 0)]
+    public async Task Files_that_cannot_be_read_fail_a_check_but_no_plain_list(string suffix, int restoreCode)
+    {
+        BackedUpNode member = await StartWithPiecesAsync();
+        await member.StopAsync();
+        bucket.Server.Fault = request => IsDownloadOf(request, suffix) ? new S3Fault(400, "BadRequest") : null;
+
+        Assert.Contains("not read: ", await RunAsync(0, "list", Place, $"--s3-endpoint={bucket.Server.Url}"), StringComparison.Ordinal);
+        await RunAsync(4, "list", Place, $"--s3-endpoint={bucket.Server.Url}", "--check=latest");
+        string[] restore = ["restore", Place, $"--s3-endpoint={bucket.Server.Url}", "--at=latest", "--data-dir", PathOf("target")];
+        Assert.Contains($"{suffix} could not be read: the store answers 400", await RunAsync(restoreCode, restore), StringComparison.Ordinal);
     }
 
     private static bool IsDownloadOf(string request, string suffix) =>

@@ -100,6 +100,8 @@ internal sealed class SimulatedPlace(Bucket bucket, TimeProvider time, Func<int,
 
     public string Address => $"s3://backups/{folder}".TrimEnd('/');
 
+    public bool RepeatsReads => true;
+
     public string AddressOf(string name) => $"{Address}/{name}";
 
     public IBackupPlace Inner(string name) => new SimulatedPlace(bucket, time, travel, $"{folder}{name}/");

@@ -80,7 +80,7 @@ public sealed class DisasterTests : ClusterTest
 
     private static Task<BackupChain> FindChainAsync(string place, Func<BackupChain, bool> isWanted) => Eventually.GetAsync("a chain", async () =>
     {
-        IReadOnlyList<BackupChain> chains = await new ChainStore(new DirectoryPlace(place)).ListAsync(TestContext.Current.CancellationToken);
+        IReadOnlyList<BackupChain> chains = (await new ChainStore(new DirectoryPlace(place)).ListAsync(TestContext.Current.CancellationToken)).Chains;
         return chains.FirstOrDefault(chain => chain.Periods.Count > 0 && isWanted(chain));
     });
 

@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos.Backups;
-using WebEtcd.Shared.Protos.Origins;
 
 namespace WebEtcd.Node.Backups.Chains;
 
@@ -19,13 +18,22 @@ internal sealed class ChainStore(IBackupPlace place)
 
     public string AddressOf(ChainFile file) => Files.AddressOf(file.Name);
 
-    public async Task<IReadOnlyList<BackupChain>> ListAsync(CancellationToken cancellation)
+    public async Task<StampedChains> ListAsync(CancellationToken cancellation)
     {
         // A base is written after its full backup. In this order, a base without a backup means that the backup was deleted.
         IReadOnlyList<StoredFile> files = await Files.ListAsync(cancellation);
-        HashSet<string> backups = [.. (await place.ListAsync(cancellation)).Select(file => file.Name)];
-        IEnumerable<ChainFile> chainFiles = files.Select(file => ChainFile.Parse(file.Name)).OfType<ChainFile>();
-        return [.. chainFiles.GroupBy(file => file.Chain).Select(chain => new BackupChain([.. chain], backups))];
+        var backups = (await place.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        Dictionary<ChainFile, FileStamp> stamps = [];
+        foreach (StoredFile stored in files)
+        {
+            if (ChainFile.Parse(stored.Name) is { } file)
+            {
+                stamps[file] = new FileStamp(stored, file.Backup is null ? null : backups.GetValueOrDefault(file.Backup));
+            }
+        }
+
+        HashSet<string> names = [.. backups.Keys];
+        return new StampedChains([.. stamps.Keys.GroupBy(file => file.Chain).Select(chain => new BackupChain([.. chain], names))], stamps);
     }
 
     /// <summary>Saves a file and reads it back. Returns its size.</summary>
@@ -49,8 +57,8 @@ internal sealed class ChainStore(IBackupPlace place)
     }
 
     /// <inheritdoc cref="ReadBack.RetryAsync"/>
-    public Task<bool> RetryReadBackAsync(ChainFile file, BackupKey? key, CancellationToken cancellation) =>
-        ReadBack.RetryAsync(Files, file.Name, stored => VerifyAsync(file, stored, key, onRead: null, cancellation), cancellation);
+    public Task<bool?> RetryReadBackAsync(ChainFile file, BackupKey? key, bool isUploaded, CancellationToken cancellation) =>
+        ReadBack.RetryAsync(Files, file.Name, isUploaded, stored => VerifyAsync(file, stored, key, onRead: null, cancellation), cancellation);
 
     /// <summary>Returns the frames of a file, the header first.</summary>
     /// <exception cref="DamagedPieceException">The file is damaged or was renamed, or the key is wrong.</exception>
@@ -62,33 +70,6 @@ internal sealed class ChainStore(IBackupPlace place)
         {
             yield return frame;
         }
-    }
-
-    /// <inheritdoc cref="ReadAsync(ChainFile, BackupKey?, CancellationToken)"/>
-    public async Task<PieceHeader> ReadHeaderAsync(ChainFile file, BackupKey? key, CancellationToken cancellation) =>
-        await ReadAsync(file, key, cancellation).Select(frame => PieceHeader.Parser.ParseFrom(frame.Message.Span)).FirstAsync(cancellation);
-
-    /// <summary>Returns the <see cref="ChainLink">mark</see> that a file has for a revision; 0 for none.</summary>
-    /// <inheritdoc cref="ReadAsync(ChainFile, BackupKey?, CancellationToken)"/>
-    public async Task<long> ReadMarkAsync(ChainFile file, long revision, BackupKey? key, CancellationToken cancellation)
-    {
-        await foreach (PieceFrame frame in ReadAsync(file, key, cancellation))
-        {
-            long markMs = frame.Kind switch
-            {
-                FrameKind.Header => ChainLink.MarkOf(revision, PieceHeader.Parser.ParseFrom(frame.Message.Span)),
-                FrameKind.Origins => ChainLink.MarkOf(revision, OriginBlockRow.Parser.ParseFrom(frame.Message.Span)),
-                _ => 0,
-            };
-
-            // The header has the marks of both ends, and the origins those between.
-            if (markMs != 0 || revision <= file.From.Revision || revision >= file.To.Revision)
-            {
-                return markMs;
-            }
-        }
-
-        return 0;
     }
 
     public Task DeleteAsync(IEnumerable<ChainFile> files, CancellationToken cancellation) =>

@@ -113,29 +113,18 @@ internal sealed class MemberBackups(
             return false;
         }
 
-        bool isIntact;
-        try
-        {
-            isIntact = await ReadBack.RetryAsync(place, name, stored => CheckAsync(name, key, stored, cancellation), cancellation);
-        }
-        catch (IOException error) when (!isUploaded && PlaceErrors.IsRefusal(error))
-        {
-            // S3 gives this answer for a missing file if the credentials may not list.
-            _failed = null;
-            return false;
-        }
-
+        bool? isIntact = await ReadBack.RetryAsync(place, name, isUploaded, stored => CheckAsync(name, key, stored, cancellation), cancellation);
         _failed = null;
-        if (isIntact)
+        if (isIntact == true)
         {
             surveyor.RecordBackup(name);
         }
-        else
+        else if (isIntact == false)
         {
             surveyor.RecordDeleted(name);
         }
 
-        return isIntact;
+        return isIntact == true;
     }
 
     public string AddressOf(string name) => place.AddressOf(name);

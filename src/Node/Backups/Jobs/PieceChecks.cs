@@ -1,80 +1,76 @@
 using System.Collections.Concurrent;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 
 namespace WebEtcd.Node.Backups.Jobs;
 
 /// <summary>
-/// The files of chains that this process has read to their end, and the result. A later listing then shows without another read whether
-/// a file was cut or changed. Thread-safe.
+/// The files of chains that this process has read to their end, and their verdicts. A later listing then shows without another read whether
+/// a file was cut or changed. A member reads no full backups for this, so its verdict on a base leaves out the backup. Thread-safe.
 /// </summary>
 internal sealed class PieceChecks(ChainStore store)
 {
-    private readonly ConcurrentDictionary<ChainFile, Result> _results = new();
+    /// <summary>A member checks only the chain that it writes, so its key is the right one.</summary>
+    private readonly FileVerdicts _verdicts = new(hasOpened: static _ => true);
+
+    /// <summary>The size that each intact file had when it was read.</summary>
+    private readonly ConcurrentDictionary<ChainFile, long> _intactBytes = new();
+
     private volatile bool _hasNewDamage;
 
     /// <summary>Whether damage was found since the last <see cref="Compare"/>.</summary>
     public bool HasNewDamage => _hasNewDamage;
 
-    public bool IsIntact(ChainFile file) => _results.TryGetValue(file, out Result? result) && result.IsIntact;
+    public bool IsIntact(ChainFile file) => _verdicts.IsIntact(file);
 
     /// <summary>Records a file that was saved and read back.</summary>
-    public void RecordSaved(ChainFile file, long bytes) => _results[file] = new Result(bytes, ChangedAt: null, IsIntact: true);
+    public void RecordSaved(ChainFile file, long bytes) => RecordIntact(file, bytes, stamp: null);
 
-    /// <summary>Compares a listing with the results. Returns whether a file, or the full backup of a base, is damaged.</summary>
+    /// <summary>Compares a listing with the verdicts. Returns whether a file, or the full backup of a base, is damaged.</summary>
     public Predicate<ChainFile> Compare(PlaceContent content)
     {
         _hasNewDamage = false;
-        HashSet<ChainFile> damaged = [.. content.ChainFiles.Keys.Where(file => file.Backup is { } backup && content.IsCut(backup))];
-        foreach ((ChainFile file, Result result) in _results)
+        foreach ((ChainFile file, long bytes) in _intactBytes)
         {
-            if (!content.ChainFiles.TryGetValue(file, out StoredFile? stored))
+            FileStamp? stamp = StampOf(content, file);
+            if (stamp?.File.Bytes != bytes)
             {
-                _results.TryRemove(file, out _);
-            }
-            else if (result.IsIntact && stored.Bytes != result.Bytes)
-            {
-                _results[file] = new Result(stored.Bytes, stored.ChangedAt, IsIntact: false);
-                damaged.Add(file);
-            }
-            else if (stored.Bytes != result.Bytes || stored.ChangedAt != (result.ChangedAt ?? stored.ChangedAt))
-            {
-                // It was written again, and may be damaged or mended.
-                _results.TryRemove(file, out _);
-            }
-            else if (result.IsIntact)
-            {
-                _results[file] = result with { ChangedAt = stored.ChangedAt };
-            }
-            else
-            {
-                damaged.Add(file);
+                _intactBytes.TryRemove(file, out _);
+                string address = store.AddressOf(file);
+                _verdicts.Record(file, new FileVerdict(Verdict.Damaged, address, $"{address} is damaged: its size has changed."), stamp);
             }
         }
 
+        _verdicts.OnListed(file => StampOf(content, file));
+        HashSet<ChainFile> damaged =
+        [
+            .. content.ChainFiles.Keys.Where(file => _verdicts.IsUnusable(file) || (file.Backup is { } backup && content.IsCut(backup))),
+        ];
         return damaged.Contains;
     }
 
-    /// <summary>Reads those of the files that have no result yet. Returns whether all are intact.</summary>
+    /// <summary>Reads those of the files that have no verdict yet. Returns whether all are intact.</summary>
     /// <exception cref="IOException">A file cannot be read. That says nothing about its content.</exception>
     public async Task<bool> CheckAsync(PlaceContent content, IReadOnlyList<ChainFile> files, BackupKey? key, CancellationToken cancellation)
     {
-        foreach (ChainFile file in files.Where(file => !_results.ContainsKey(file)))
+        var reader = new BackupFileReader(store, key);
+        foreach (ChainFile file in files.Where(file => _verdicts.Of(file) is null))
         {
-            StoredFile stored = content.ChainFiles[file];
+            FileStamp stamp = StampOf(content, file)!;
             try
             {
-                await store.ReadAsync(file, key, cancellation).CountAsync(cancellation);
-                _results[file] = new Result(stored.Bytes, stored.ChangedAt, IsIntact: true);
+                await reader.ReadAsync(file, cancellation).CountAsync(cancellation);
+                RecordIntact(file, stamp.File.Bytes, stamp);
             }
-            catch (DamagedPieceException)
+            catch (UnusableFileException failure) when (failure.Verdict.Kind != Verdict.NotRead)
             {
-                _results[file] = new Result(stored.Bytes, stored.ChangedAt, IsIntact: false);
-                _hasNewDamage = true;
-            }
-            catch (FileNotFoundException)
-            {
-                // Another member has merged it, or it is lost. A listing shows which.
+                // A file that is gone was merged by another member, or is lost. A listing shows which.
+                if (failure.Verdict.IsLasting)
+                {
+                    _verdicts.Record(file, failure.Verdict, stamp);
+                }
+
                 _hasNewDamage = true;
             }
         }
@@ -82,6 +78,12 @@ internal sealed class PieceChecks(ChainStore store)
         return files.All(IsIntact);
     }
 
-    /// <param name="ChangedAt">Null until the file has been listed.</param>
-    private sealed record Result(long Bytes, DateTimeOffset? ChangedAt, bool IsIntact);
+    private static FileStamp? StampOf(PlaceContent content, ChainFile file) =>
+        content.ChainFiles.TryGetValue(file, out StoredFile? stored) ? new FileStamp(stored, Backup: null) : null;
+
+    private void RecordIntact(ChainFile file, long bytes, FileStamp? stamp)
+    {
+        _verdicts.Record(file, new FileVerdict(Verdict.Intact, store.AddressOf(file)), stamp);
+        _intactBytes[file] = bytes;
+    }
 }

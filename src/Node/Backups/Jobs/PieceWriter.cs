@@ -85,15 +85,7 @@ internal sealed partial class PieceWriter(
             return;
         }
 
-        try
-        {
-            await store.RetryReadBackAsync(unread.File, unread.Key, cancellation);
-        }
-        catch (IOException error) when (!unread.IsUploaded && PlaceErrors.IsRefusal(error))
-        {
-            // A bucket gives this answer for a missing file if the credentials may not list all of it.
-        }
-
+        await store.RetryReadBackAsync(unread.File, unread.Key, unread.IsUploaded, cancellation);
         _unread = null;
     }
 

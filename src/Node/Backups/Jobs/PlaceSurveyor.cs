@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
@@ -173,7 +174,7 @@ internal sealed partial class PlaceSurveyor(
             {
                 return await ListOnceAsync(cancellation);
             }
-            catch (FileNotFoundException) when (listing < FileCheck.MaxListings)
+            catch (UnusableFileException failure) when (failure.Verdict.Kind == Verdict.Gone && listing < FileCheck.MaxListings)
             {
                 // The writer has merged or pruned the last piece of a chain since it was listed.
             }
@@ -221,7 +222,7 @@ internal sealed partial class PlaceSurveyor(
                     marks[chain.Id] = mark;
                 }
             }
-            catch (Exception error) when (PlaceErrors.IsRefusal(error))
+            catch (UnusableFileException failure) when (failure.Verdict.IsRefused)
             {
                 // The chain of an earlier cluster may be archived. It is judged by the notes, and is not continued.
             }
@@ -251,13 +252,12 @@ internal sealed partial class PlaceSurveyor(
                     ends.Add(new ReadEnd(file, stored, await ReadMarkAsync(file, key, cancellation)));
                 }
             }
-            catch (Exception error) when (error is FileNotFoundException || PlaceErrors.IsRefusal(error))
+            catch (UnusableFileException failure) when (failure.Verdict is { Kind: Verdict.Gone } or { IsRefused: true })
             {
                 // The file was pruned since it was listed, or is archived. A restore checks its links all the same.
             }
-            catch (IOException error)
+            catch (UnusableFileException error)
             {
-                cancellation.ThrowIfCancellationRequested();
                 unread.Add(file);
                 if (Last?.Content.UnreadEnds.Contains(file) != true)
                 {
@@ -280,10 +280,10 @@ internal sealed partial class PlaceSurveyor(
 
         try
         {
-            PieceHeader header = await _chains.ReadHeaderAsync(file, key, cancellation);
+            PieceHeader header = await new BackupFileReader(_chains, key).ReadHeaderAsync(file, cancellation);
             return new HistoryMark(file.Writer, header.DirectoryIds, file.To.Index, file.To.Revision, header.ToRevisionTimeMs);
         }
-        catch (DamagedPieceException)
+        catch (UnusableFileException failure) when (failure.Verdict.IsLasting)
         {
             return null;
         }

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Copies;
 
 namespace WebEtcd.Node.Backups.Owners;
@@ -17,8 +18,8 @@ internal sealed record ChainStanding(BackupChain Chain)
 
     public bool IsKeyMismatch { get; init; }
 
-    /// <summary>The error of the newest file that cannot be used.</summary>
-    public string? FileProblem { get; init; }
+    /// <summary>How far its files lead. Null if the chain has no full backup, is replaced, or needs another key.</summary>
+    public RestoreRoute? Route { get; init; }
 
     public bool IsReplaced => Successor is not null || Container is not null;
 
@@ -40,10 +41,8 @@ internal sealed record BackupStanding(Founding Founding, ClusterNote Note, bool 
     /// <summary>The restore that has replaced the backup.</summary>
     public Succession? Successor { get; init; }
 
-    /// <summary>Why the backup cannot be restored; null if no reason is known.</summary>
-    public string? Problem { get; init; }
-
-    public bool IsKeyMismatch { get; init; }
+    /// <summary>Why the backup cannot be restored now; null if no reason is known.</summary>
+    public FileVerdict? Problem { get; init; }
 
     public bool IsUnchecked { get; init; }
 }

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Values;
 
@@ -6,13 +7,13 @@ namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>Words the results of <see cref="ChoiceRules"/> for <c>doctor</c>.</summary>
 /// <param name="commandFlags">The flags that a restore needs to read the location, each after a blank.</param>
-internal sealed class ChoiceText(ChainStore store, string commandFlags)
+internal sealed class ChoiceText(ChainStore store, string commandFlags, bool hasKey)
 {
     private IBackupPlace Place => store.Place;
 
-    public static string ExplainKeyMismatch(bool isEncrypted) => isEncrypted
-        ? "it is encrypted, and no --backup-key-file was given."
-        : "it is not encrypted, although a --backup-key-file was given.";
+    private string KeyMismatch => hasKey
+        ? "it is not encrypted, although a --backup-key-file was given."
+        : "it is encrypted, and no --backup-key-file was given.";
 
     /// <summary>Says why the end of a chain may not be what the user wants, and how to get either timeline.</summary>
     public static string Explain(ChainFork fork, ChainStore store) =>
@@ -54,23 +55,30 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags)
 
         string reason = standing switch
         {
-            { IsKeyMismatch: true } => ExplainKeyMismatch(chain.Last.IsEncrypted),
-            { FileProblem: { } problem } => problem,
+            { IsKeyMismatch: true } => KeyMismatch,
+            { Route.Obstacles: [{ } obstacle, ..] } => obstacle.Problem,
             { End: null } => "it has no full backup.",
             _ => "a change file is missing.",
         };
         string extent = standing.End is { } end ? $"can be restored only up to revision {end.Revision}" : "cannot be restored";
-        string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}, but {extent}: {reason}";
+        string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}"
+            + (standing.Route is { Kind: RouteKind.Unread } route ? $". {RouteText.Explain(route, chain.End.Revision)}" : $", but {extent}: {reason}");
         return new BackupFault(NameOf(chain), chain.End.Revision, text) { IsKeyMismatch = standing.IsKeyMismatch };
     }
 
     public BackupFault FaultOf(BackupStanding backup)
     {
-        // A wrong key fails for each file, so the older ones share one text.
-        string text = backup.IsNewest
-            ? $"The full backup {AddressOf(backup)} has revision {backup.Note.Revision}, but cannot be restored: {backup.Problem}"
-            : $"Further full backups in {Place.Address} cannot be restored either.";
-        return new BackupFault(AddressOf(backup), backup.Note.Revision, text) { IsKeyMismatch = backup.IsKeyMismatch };
+        FileVerdict verdict = backup.Problem!;
+        string subject = $"The full backup {AddressOf(backup)} has revision {backup.Note.Revision}";
+        string text = verdict switch
+        {
+            { Kind: Verdict.NotRead } => $"{subject}. {RouteText.Explain(verdict)} Older backups lack its last changes.",
+
+            // A wrong key fails for each file, so the older ones share one text.
+            _ when !backup.IsNewest => $"Further full backups in {Place.Address} cannot be restored either.",
+            _ => $"{subject}, but cannot be restored: {(verdict.IsKeyMismatch ? KeyMismatch : verdict.Problem)}",
+        };
+        return new BackupFault(AddressOf(backup), backup.Note.Revision, text) { IsKeyMismatch = verdict.IsKeyMismatch };
     }
 
     public BackupFault NothingCompared(bool hasBackups) => BackupFault.OfPlace(

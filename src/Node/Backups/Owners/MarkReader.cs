@@ -1,5 +1,5 @@
-using Google.Protobuf;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Protos.Backups;
 
@@ -7,7 +7,7 @@ namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>Reads the marks by which <see cref="CopyRules"/> compares chains. A mark that cannot be read is unknown.</summary>
 /// <param name="onProblem">Gets the reason why none of the files with a mark could be read.</param>
-internal sealed class MarkReader(ChainStore store, BackupKey? key, FileCheck files, Action<string> onProblem)
+internal sealed class MarkReader(FileCheck files, Action<string> onProblem)
 {
     private readonly HashSet<ulong> _failedChains = [];
 
@@ -19,7 +19,7 @@ internal sealed class MarkReader(ChainStore store, BackupKey? key, FileCheck fil
     {
         BackupPosition end = last.To;
         IEnumerable<ChainFile> holders = UsableFiles(chain).Where(file => file.To.Index == end.Index && file.To.Revision == end.Revision);
-        PieceHeader? header = await ReadEachAsync(holders.OrderBy(file => file != last), file => store.ReadHeaderAsync(file, key, cancellation))
+        PieceHeader? header = await ReadEachAsync(holders.OrderBy(file => file != last), file => files.Reader.ReadHeaderAsync(file, cancellation))
             .FirstOrDefaultAsync(cancellation);
         return new CopySummary(end.Revision, header?.ToRevisionTimeMs ?? 0, header is { HasKeyCount: true } ? header.KeyCount : -1, Term: 0, end.Index);
     }
@@ -31,17 +31,18 @@ internal sealed class MarkReader(ChainStore store, BackupKey? key, FileCheck fil
         ChainFile[] usable = [.. UsableFiles(chain)];
         IEnumerable<ChainFile> holders = usable.Where(file => file.From.Revision < revision && revision <= file.To.Revision)
             .Union(usable.Where(file => file.To.Revision == revision).Take(1));
-        long[] marks = await ReadEachAsync(holders, file => store.ReadMarkAsync(file, revision, key, cancellation))
+        long[] marks = await ReadEachAsync(holders, file => files.Reader.ReadMarkAsync(file, revision, cancellation))
             .Where(markMs => markMs > 0)
             .Distinct()
             .ToArrayAsync(cancellation);
         return marks is [long only] ? only : 0;
     }
 
-    private IEnumerable<ChainFile> UsableFiles(BackupChain chain) => chain.Files.Where(file => files.ProblemOf(file) is null);
+    /// <summary>Damage to an encrypted file counts as another key, since it may be the only file of its chain that is read here.</summary>
+    private static bool IsExcused(ChainFile file, FileVerdict verdict) =>
+        verdict.Kind is Verdict.Gone or Verdict.OtherKey || (verdict.Kind == Verdict.Damaged && file.IsEncrypted);
 
-    /// <summary>A wrong key looks like damage.</summary>
-    private bool MayNeedOtherKey(ChainFile file, Exception error) => file.IsEncrypted ? key is null || error is DamagedPieceException : key is not null;
+    private IEnumerable<ChainFile> UsableFiles(BackupChain chain) => chain.Files.Where(file => !files.Verdicts.IsUnusable(file));
 
     /// <summary>Returns the result of each file that can be read.</summary>
     private async IAsyncEnumerable<T> ReadEachAsync<T>(IEnumerable<ChainFile> holders, Func<ChainFile, Task<T>> readAsync)
@@ -56,10 +57,10 @@ internal sealed class MarkReader(ChainStore store, BackupKey? key, FileCheck fil
             {
                 result = await readAsync(file);
             }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidProtocolBufferException)
+            catch (UnusableFileException error)
             {
                 problem ??= $"The time of a revision could not be read: {error.Message}";
-                failed = error is FileNotFoundException || MayNeedOtherKey(file, error) ? failed : file;
+                failed = IsExcused(file, error.Verdict) ? failed : file;
                 continue;
             }
 

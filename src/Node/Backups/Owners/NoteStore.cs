@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 
 namespace WebEtcd.Node.Backups.Owners;
 
@@ -7,52 +9,45 @@ namespace WebEtcd.Node.Backups.Owners;
 internal sealed class NoteStore(IBackupPlace place)
 {
     public const string Folder = "clusters";
+
+    /// <summary>Each failed download may take minutes, and a restore must not wait for hundreds of them.</summary>
+    public const int MaxUnreadNotes = 3;
+
     private const string Suffix = ".json";
     private const int MaxBytes = 1 << 20;
 
     private readonly IBackupPlace _files = place.Inner(Folder);
+    private readonly BackupFileReader _reader = new(new ChainStore(place), key: null);
 
-    /// <summary>Each file is read once. Null for a damaged file.</summary>
-    private readonly ConcurrentDictionary<StoredFile, ClusterNote?> _known = new();
+    /// <summary>The files with a lasting verdict, which are not read again.</summary>
+    private readonly ConcurrentDictionary<StoredFile, ReadNote> _known = new();
 
     /// <summary>The member's note that was uploaded but not read back. One task saves notes.</summary>
     private (string Name, byte[] Content)? _unread;
 
     /// <summary>Returns the notes, the oldest first. A note that is damaged or refused is left out, so it proves nothing.</summary>
-    public Task<IReadOnlyList<StoredNote>> ListAsync(CancellationToken cancellation) => ListAsync(onRefused: null, cancellation);
-
-    /// <inheritdoc cref="ListAsync(CancellationToken)"/>
-    public async Task<IReadOnlyList<StoredNote>> ListAsync(Action<Exception>? onRefused, CancellationToken cancellation)
+    /// <exception cref="IOException">A note was not read. A member must not judge whose files these are without it.</exception>
+    public async Task<IReadOnlyList<StoredNote>> ListAsync(CancellationToken cancellation)
     {
-        StoredFile[] files = [.. (await _files.ListAsync(cancellation)).Where(IsNote).OrderBy(file => file.Name, StringComparer.Ordinal)];
-        List<StoredNote> notes = [];
-        foreach (StoredFile file in files)
-        {
-            try
-            {
-                if (!_known.TryGetValue(file, out ClusterNote? note))
-                {
-                    _known[file] = note = await ReadAsync(file, cancellation);
-                }
+        // Notes stay for long, so a rule of the bucket may archive them. That must not stop backups.
+        NoteListing listing = await ReadAllAsync(await _files.ListAsync(cancellation), maxUnread: 1, cancellation);
+        return listing.Unusable.FirstOrDefault(HasFailed) is { } verdict ? throw new UnusableFileException(file: null, verdict) : listing.Notes;
+    }
 
-                if (note is not null)
-                {
-                    notes.Add(new StoredNote(file.Name, note));
-                }
-            }
-            catch (Exception error) when (PlaceErrors.IsRefusal(error))
-            {
-                // Notes stay for long, so a rule of the bucket may archive them. That must not stop backups or restores.
-                onRefused?.Invoke(error);
-            }
+    /// <summary>Returns the notes that can be read, and the verdicts on the others. No error of the place is thrown.</summary>
+    public async Task<NoteListing> ListReadableAsync(CancellationToken cancellation)
+    {
+        IReadOnlyList<StoredFile> files;
+        try
+        {
+            files = await _files.ListAsync(cancellation);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return new NoteListing([], [FileVerdict.OfUnread(_files.Address, error)]);
         }
 
-        foreach (StoredFile gone in _known.Keys.Except(files))
-        {
-            _known.TryRemove(gone, out _);
-        }
-
-        return [.. notes.OrderBy(stored => stored.Note.TimeMs)];
+        return await ReadAllAsync(files, MaxUnreadNotes, cancellation);
     }
 
     /// <summary>Saves a note and reads it back.</summary>
@@ -65,7 +60,8 @@ internal sealed class NoteStore(IBackupPlace place)
         if (isOfMember && _unread is { } unread)
         {
             // Otherwise a lasting failure would leave a note each minute.
-            await ReadBack.RetryAsync(_files, unread.Name, stored => CheckAsync(unread.Name, unread.Content, stored, cancellation), cancellation);
+            await ReadBack.RetryAsync(
+                _files, unread.Name, isUploaded: true, stored => CheckAsync(unread.Name, unread.Content, stored, cancellation), cancellation);
             _unread = null;
         }
 
@@ -88,6 +84,41 @@ internal sealed class NoteStore(IBackupPlace place)
 
     private static bool IsNote(StoredFile file) => file.Name.EndsWith(Suffix, StringComparison.Ordinal) && file.Bytes is > 0 and <= MaxBytes;
 
+    private static bool HasFailed(FileVerdict verdict) => verdict is { Kind: Verdict.NotRead, IsRefused: false };
+
+    /// <param name="maxUnread">After so many failed reads, the remaining notes are left out.</param>
+    private async Task<NoteListing> ReadAllAsync(IReadOnlyList<StoredFile> listed, int maxUnread, CancellationToken cancellation)
+    {
+        StoredFile[] files = [.. listed.Where(IsNote).OrderBy(file => file.Name, StringComparer.Ordinal)];
+        List<StoredNote> notes = [];
+        List<FileVerdict> unusable = [];
+        foreach (StoredFile file in files.TakeWhile(_ => unusable.Count(HasFailed) < maxUnread))
+        {
+            ReadNote read = _known.GetValueOrDefault(file) ?? await ReadAsync(file, cancellation);
+            if (read.Verdict.IsLasting)
+            {
+                _known[file] = read;
+            }
+
+            if (read.Note is { } note)
+            {
+                notes.Add(new StoredNote(file.Name, note));
+            }
+            else if (read.Verdict.Kind != Verdict.Gone)
+            {
+                // A note that is gone was replaced by its member since the listing.
+                unusable.Add(read.Verdict);
+            }
+        }
+
+        foreach (StoredFile gone in _known.Keys.Except(files))
+        {
+            _known.TryRemove(gone, out _);
+        }
+
+        return new NoteListing([.. notes.OrderBy(stored => stored.Note.TimeMs)], unusable);
+    }
+
     private async Task CheckAsync(string name, byte[] content, Stream stored, CancellationToken cancellation)
     {
         byte[] found = new byte[content.Length + 1];
@@ -98,19 +129,36 @@ internal sealed class NoteStore(IBackupPlace place)
         }
     }
 
-    private async Task<ClusterNote?> ReadAsync(StoredFile file, CancellationToken cancellation)
+    private async Task<ReadNote> ReadAsync(StoredFile file, CancellationToken cancellation)
     {
+        string address = _files.AddressOf(file.Name);
         try
         {
-            await using Stream stored = await _files.OpenAsync(file.Name, cancellation);
+            return new ReadNote(await _reader.ReadAsync(_files, file.Name, ParseAsync, cancellation), new FileVerdict(Verdict.Intact, address));
+        }
+        catch (UnusableFileException failure)
+        {
+            return new ReadNote(Note: null, failure.Verdict);
+        }
+
+        async Task<ClusterNote> ParseAsync(Stream stored)
+        {
             byte[] content = new byte[file.Bytes];
             int length = await StoredBytes.ReadAsync(stored, content, cancellation);
-            return JsonSerializer.Deserialize(content.AsSpan(0, length), NoteJson.Default.ClusterNote);
-        }
-        catch (Exception error) when (error is JsonException or FileNotFoundException)
-        {
-            // Its member may have replaced the note since the listing.
-            return null;
+            try
+            {
+                return JsonSerializer.Deserialize(content.AsSpan(0, length), NoteJson.Default.ClusterNote) ?? throw new JsonException();
+            }
+            catch (JsonException error)
+            {
+                throw new WrongContentException($"{address} is damaged: it is not a backup note.", error);
+            }
         }
     }
+
+    private sealed record ReadNote(ClusterNote? Note, FileVerdict Verdict);
 }
+
+/// <param name="Notes">The oldest first.</param>
+/// <param name="Unusable">The notes that are damaged or were not read.</param>
+internal sealed record NoteListing(IReadOnlyList<StoredNote> Notes, IReadOnlyList<FileVerdict> Unusable);

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Copies;
 
 namespace WebEtcd.Node.Backups.Owners;
@@ -24,9 +25,9 @@ internal sealed class SavedCopies
     {
         _store = new ChainStore(place);
         _key = key;
-        _files = new FileCheck(_store, key);
-        _marks = new MarkReader(_store, key, _files, _problems.Add);
-        _quietMarks = new MarkReader(_store, key, _files, static _ => { });
+        _files = new FileCheck(new BackupFileReader(_store, key));
+        _marks = new MarkReader(_files, _problems.Add);
+        _quietMarks = new MarkReader(_files, static _ => { });
     }
 
     /// <summary>Describes the latest state of each timeline that the location can restore.</summary>
@@ -44,13 +45,13 @@ internal sealed class SavedCopies
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(checkDeadline, cancellation);
         var reader = new SavedCopies(place, key);
-        var text = new ChoiceText(reader._store, commandFlags);
+        var text = new ChoiceText(reader._store, commandFlags, hasKey: key is not null);
         for (int listing = 1; ; listing++)
         {
             Scope scope = await reader.ListAsync(cancellation) with { CheckDeadline = deadline.Token };
             CopyListing found = await reader.DescribeAsync(scope, revisions, text, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            if (!reader._files.HasMissingFiles || listing == FileCheck.MaxListings)
+            if (!reader._files.Verdicts.HasGoneFiles || listing == FileCheck.MaxListings)
             {
                 return found;
             }
@@ -83,14 +84,14 @@ internal sealed class SavedCopies
 
     private async Task<Scope> ListAsync(CancellationToken cancellation)
     {
-        _files.BeginListing();
         _problems.Clear();
-        IReadOnlyList<BackupChain> chains = await _store.ListAsync(cancellation);
+        StampedChains listing = await _store.ListAsync(cancellation);
+        _files.OnListed(listing.Stamps);
         IReadOnlyList<StoredFile> files = await _store.Place.ListAsync(cancellation);
-        IReadOnlyList<StoredNote> notes =
-            await new NoteStore(_store.Place).ListAsync(refusal => _problems.Add(refusal.Message), cancellation);
+        (IReadOnlyList<StoredNote> notes, IReadOnlyList<FileVerdict> unusable) = await new NoteStore(_store.Place).ListReadableAsync(cancellation);
+        _problems.AddRange(unusable.Select(RouteText.Explain));
         var lineage = new Lineage(notes.Select(stored => stored.Note));
-        return new Scope(chains, lineage, notes, [.. files.Select(file => file.Name).Where(BackupName.IsBackup)]);
+        return new Scope(listing.Chains, lineage, notes, [.. files.Select(file => file.Name).Where(BackupName.IsBackup)]);
     }
 
     private async Task<CopyListing> DescribeAsync(
@@ -164,7 +165,6 @@ internal sealed class SavedCopies
             return new ChainStanding(chain) { Container = container };
         }
 
-        CoveredPeriod? period = chain.Periods is [.., { } last] ? last : null;
         if (scope.CheckDeadline is { } deadline)
         {
             if (IsKeyMismatch(chain.Last.IsEncrypted))
@@ -172,16 +172,15 @@ internal sealed class SavedCopies
                 return new ChainStanding(chain) { IsKeyMismatch = true };
             }
 
-            period = await _files.FindLastPeriodAsync(chain, deadline);
+            await _files.CheckEndAsync(chain, deadline);
         }
 
+        RestoreRoute? route = _files.RouteToEnd(chain);
         return new ChainStanding(chain)
         {
-            FileProblem = chain.Files.Select(_files.ProblemOf).FirstOrDefault(problem => problem is not null),
-            Offer = period is null ? null : new ChainOffer(
-                period.End,
-                await _marks.SummarizeAsync(chain, period.FilesOfEnd.Last(), cancellation),
-                IsUnchecked: !period.FilesOfEnd.All(_files.IsChecked)),
+            Route = route,
+            Offer = route?.Plan is not { } plan ? null : new ChainOffer(
+                plan.End, await _marks.SummarizeAsync(chain, plan.LastFile, cancellation), IsUnchecked: !plan.Files.All(_files.IsChecked)),
         };
     }
 
@@ -218,7 +217,7 @@ internal sealed class SavedCopies
                     var backup = new BackupStanding(founding, note, IsNewest: number == 0);
                     backups.Add(successions.Find(restore => restore.Record.SourceBackup == note.Backup) is { } successor
                         ? backup with { Successor = successor }
-                        : await CheckAsync(backup, scope.CheckDeadline.GetValueOrDefault()));
+                        : await CheckAsync(backup, scope));
                     if (backups[^1].Problem is null)
                     {
                         break;
@@ -230,27 +229,20 @@ internal sealed class SavedCopies
         return backups;
     }
 
-    private async Task<BackupStanding> CheckAsync(BackupStanding backup, CancellationToken deadline)
+    private async Task<BackupStanding> CheckAsync(BackupStanding backup, Scope scope)
     {
         string name = backup.Note.Backup!;
-        bool isKeyMismatch = false;
+        ChainFile? start = scope.Chains.SelectMany(chain => chain.Files).FirstOrDefault(file => file.Backup == name);
+        CancellationToken deadline = scope.CheckDeadline.GetValueOrDefault();
         try
         {
             deadline.ThrowIfCancellationRequested();
-            bool isDamaged = await SoundBackups.ReadHashAsync(_store.Place, name, new StoredBackup(name, KeyFor), deadline) is null;
-            return isDamaged ? backup with { Problem = "it is damaged." } : backup;
+            FileVerdict verdict = await _files.Reader.JudgeBackupAsync(name, start, deadline);
+            return verdict.Kind == Verdict.Intact ? backup : backup with { Problem = verdict };
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or OperationCanceledException)
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
         {
-            return deadline.IsCancellationRequested
-                ? backup with { IsUnchecked = true }
-                : backup with { Problem = error.Message, IsKeyMismatch = isKeyMismatch };
-        }
-
-        BackupKey? KeyFor(bool isEncrypted)
-        {
-            isKeyMismatch = IsKeyMismatch(isEncrypted);
-            return isKeyMismatch ? throw new IOException(ChoiceText.ExplainKeyMismatch(isEncrypted)) : _key;
+            return backup with { IsUnchecked = true };
         }
     }
 

@@ -1,6 +1,4 @@
-using WebEtcd.Node.Backups.Chains;
-
-namespace WebEtcd.Node.Restores;
+namespace WebEtcd.Node.Backups.Chains;
 
 /// <summary>The files that lead to a state.</summary>
 /// <param name="Revision">The last revision to restore.</param>
@@ -9,6 +7,17 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
 {
     /// <summary>Changes of leases and users are restored up to this index of the old log.</summary>
     public ulong MaxIndex { get; init; } = ulong.MaxValue;
+
+    /// <summary>The files must reach this index of the log, also if they have no wanted revision there.</summary>
+    public ulong LastIndex { get; init; }
+
+    /// <summary>The base, and then the pieces.</summary>
+    public IEnumerable<ChainFile> Files => Pieces.Prepend(Base);
+
+    /// <summary>The end of the last file, which may lie after the wanted state.</summary>
+    public BackupPosition End => LastFile.To;
+
+    public ChainFile LastFile => Pieces is [.., { } last] ? last : Base;
 
     /// <summary>The plan for the last state of a period. A piece that replaces one of its pieces may end later.</summary>
     public static RestorePlan ToEndOf(CoveredPeriod period) =>
@@ -24,7 +33,6 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
         return Of(period, revision, timeMs, last.To.Index);
     }
 
-    /// <param name="lastIndex">Pieces up to this index of the log are read, also if they have no wanted revision.</param>
     public static RestorePlan Of(CoveredPeriod period, long revision, long timeMs, ulong lastIndex, ulong maxIndex = ulong.MaxValue)
     {
         // A base at the revision itself may contain later changes of leases and users, or a later compaction.
@@ -42,24 +50,18 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
             }
         }
 
-        return new RestorePlan(start, pieces, revision, timeMs) { MaxIndex = maxIndex };
+        return new RestorePlan(start, pieces, revision, timeMs) { MaxIndex = maxIndex, LastIndex = lastIndex };
     }
 
     /// <summary>A plan that reaches the same state without these files; null if the chain has none.</summary>
     public RestorePlan? Without(BackupChain chain, Predicate<ChainFile> isUnusable)
     {
-        ulong lastIndex = Math.Min(MaxIndex, (Pieces.Count > 0 ? Pieces[^1] : Base).To.Index);
-        CoveredPeriod? period = chain.PeriodsWithout(isUnusable).LastOrDefault(
-            other => other.Start.Revision <= Revision && other.End.Revision >= Revision && other.Start.Index <= lastIndex && other.End.Index >= lastIndex);
-        return period is null ? null : Of(period, Revision, TimeMs, lastIndex, MaxIndex);
+        // A shorter piece may replace the last one. A period that ends before that piece could be of another timeline.
+        ulong endIndex = Math.Min(MaxIndex, End.Index);
+        ulong neededIndex = Math.Min(endIndex, Math.Max(LastIndex, LastFile.From.Index + 1));
+        CoveredPeriod? period = chain.PeriodsWithout(isUnusable)
+            .Where(other => other.Start.Revision <= Revision && other.End.Revision >= Revision)
+            .LastOrDefault(other => other.Start.Index <= endIndex && other.End.Index >= neededIndex);
+        return period is null ? null : Of(period, Revision, TimeMs, Math.Min(LastIndex, endIndex), MaxIndex);
     }
-}
-
-/// <summary>A piece or a base of a plan cannot be read, or is of another timeline. Nothing has been written yet.</summary>
-internal sealed class UnusableFileException(ChainFile file, string message, Exception? inner = null) : IOException(message, inner)
-{
-    public ChainFile File => file;
-
-    /// <summary>Whether the cause is the full backup of a base, and not the base itself.</summary>
-    public bool IsOfBackup { get; init; }
 }

@@ -1,0 +1,72 @@
+using System.Security.Cryptography;
+using Google.Protobuf;
+using WebEtcd.Storage.Disk;
+
+namespace WebEtcd.Node.Backups.Verdicts;
+
+/// <summary>Checks the hash with which a full backup ends. A mismatch is a <see cref="WrongContentException"/>.</summary>
+/// <param name="address">The address of the backup, for error messages.</param>
+internal sealed class HashCheck(string address)
+{
+    private const int HashBytes = SHA256.HashSizeInBytes;
+
+    /// <summary>The hash that a base has for the backup; null if there is no base.</summary>
+    public ByteString? Expected { get; init; }
+
+    /// <summary>Whether only <see cref="Expected"/> is compared, and not the content.</summary>
+    public bool SkipsContent { get; init; }
+
+    /// <summary>Returns the parts of a backup, and throws after the last one.</summary>
+    /// <param name="content">No part is larger than <see cref="BackupCipher.ChunkBytes"/>.</param>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> PassAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> content)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        byte[] buffer = new byte[HashBytes + BackupCipher.ChunkBytes];
+        int heldBytes = 0;
+        await foreach (ReadOnlyMemory<byte> part in content)
+        {
+            // The last bytes so far may be the hash, so they are held back.
+            part.CopyTo(buffer.AsMemory(heldBytes));
+            int hashedBytes = Math.Max(0, heldBytes + part.Length - HashBytes);
+            hash.AppendData(buffer, 0, SkipsContent ? 0 : hashedBytes);
+            heldBytes += part.Length - hashedBytes;
+            buffer.AsSpan(hashedBytes, heldBytes).CopyTo(buffer);
+            yield return part;
+        }
+
+        if (!SkipsContent && !buffer.AsSpan(0, heldBytes).SequenceEqual(hash.GetHashAndReset()))
+        {
+            throw new WrongContentException($"{address} is damaged: the hash at its end does not match its content.");
+        }
+
+        if (Expected is not null && !buffer.AsSpan(0, heldBytes).SequenceEqual(Expected.Span))
+        {
+            throw new WrongContentException($"{address} is not the full backup that the change files build on.");
+        }
+    }
+
+    /// <summary>Checks an open backup, and disposes it if that fails.</summary>
+    public async Task VerifyAsync(IDiskFile file, CancellationToken cancellation)
+    {
+        try
+        {
+            await PassAsync(PartsOf(file).ToAsyncEnumerable()).CountAsync(cancellation);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> PartsOf(IDiskFile file)
+    {
+        byte[] buffer = new byte[BackupCipher.ChunkBytes];
+        long offset = SkipsContent ? Math.Max(0, file.Length - HashBytes) : 0;
+        while (file.Read(offset, buffer) is > 0 and int read)
+        {
+            offset += read;
+            yield return buffer.AsMemory(0, read);
+        }
+    }
+}
