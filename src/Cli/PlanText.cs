@@ -361,7 +361,7 @@ internal static class PlanText
                 + "whose data may differ or is unusable, and those that do not respond.",
             Remedy.Force => $"{newest} Too few members can continue with this data to form a quorum. "
                 + $"The steps therefore use it to start a new single-member cluster. {AfterForce}",
-            Remedy.Rescue => $"{newest} Its member was removed from the cluster, and no other data set that was read has the same writes. "
+            Remedy.Rescue => $"{newest} Its member was removed from the cluster, and no intact data set that was read has the same writes. "
                 + "The steps therefore save a backup of it, and restore the cluster from that backup.",
             _ => $"{newest} The steps restore the cluster from this backup, so it will have only the writes in that backup.",
         };

@@ -35,8 +35,8 @@ internal sealed class CatchUpFindings(
             FindingCodes.MemberWithoutState,
             $"{options.Name} has not caught up yet",
             $"{options.Name} has never had the cluster's state, so it serves no keys and no backups. "
-                + (hasLeader ? "It is receiving the state from the leader." : "It does not hear from a leader."),
-            (hasLeader ? "Wait until the transfer ends." : "Check that enough of the other members are running.")
+                + (hasLeader ? "It knows the leader, which must send that state." : "It does not hear from a leader."),
+            (hasLeader ? "Wait until it has caught up." : "Check that enough of the other members are running.")
                 + $" The other members must be able to reach {urls}.")
         {
             Subject = options.Name,
