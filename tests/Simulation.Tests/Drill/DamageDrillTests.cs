@@ -30,7 +30,7 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
     [Fact]
     public void A_member_whose_damaged_store_a_snapshot_has_replaced_is_replaced_after_new_damage()
     {
-        SortedDictionary<string, int> totals = JoinSeeds.RunAll([17841246], output, seed => DrillRun.RunWithDamage(seed).Checks.Counts);
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll([7000029], output, seed => DrillRun.RunWithDamage(seed).Checks.Counts);
 
         Assert.Contains(DamageOverseer.ReplacedBySnapshot, totals.Keys);
     }

@@ -35,7 +35,7 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
     [Fact]
     public void A_removed_member_that_comes_back_says_how_to_replace_it()
     {
-        SortedDictionary<string, int> totals = JoinSeeds.RunAll([1346752], output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts);
+        SortedDictionary<string, int> totals = JoinSeeds.RunAll([7000411], output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts);
 
         Assert.Contains("snapshots from before a replacement", totals.Keys);
         Assert.Contains("members replaced on advice", totals.Keys);
@@ -43,7 +43,7 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(7000029, nameof(MisleadingEpisodes.DamageBackups))] // The only usable base has damage after its header.
-    [InlineData(7001424, "replacements that fail")] // After a skipped step, a command of an advised replacement has no effect.
+    [InlineData(7000108, "replacements that fail")] // After a skipped step, a command of an advised replacement has no effect.
     public void A_seed_with_a_rare_event_ends_with_the_newest_data(int known, string counted) =>
         Assert.Contains(counted, JoinSeeds.RunAll([known], output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts).Keys);
 }
