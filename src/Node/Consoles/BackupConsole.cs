@@ -146,6 +146,8 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
 
         public long Length => file.Length;
 
+        public PathMatch CompareWithPath() => PathMatch.Unknown;
+
         public int Read(long offset, Span<byte> buffer)
         {
             cancellation.ThrowIfCancellationRequested();
@@ -155,11 +157,38 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
             return length;
         }
 
+        public bool IsMissingInCache(long offset, int length) => false;
+
+        /// <summary>Every read must pass <see cref="Read"/>, which counts it.</summary>
+        public bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
+        public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => false;
+
         public void Write(long offset, ReadOnlySpan<byte> data) => throw new NotSupportedException();
+
+        public bool TryWrite(long offset, ReadOnlySpan<byte> data) => throw new NotSupportedException();
+
+        public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => throw new NotSupportedException();
 
         public void SetLength(long length) => throw new NotSupportedException();
 
+        public void Allocate(long length) => throw new NotSupportedException();
+
+        public bool TryFree(long offset, long length) => false;
+
         public void Sync() => throw new NotSupportedException();
+
+        public void StartWriting(long offset, long length)
+        {
+        }
+
+        public void WaitForWriting(long offset, long length)
+        {
+        }
+
+        public void DropCache()
+        {
+        }
 
         public void Dispose()
         {

@@ -16,6 +16,10 @@ internal sealed class SlowDisk(IDisk inner) : IDisk
 
     public IDiskFile Open(string path, DiskOpenMode mode) => new SlowDiskFile(inner.Open(path, mode), this);
 
+    public IDiskFile OpenToRead(string path) => Open(path, DiskOpenMode.Existing);
+
+    public IDiskFile? TryOpenWithReserve(string path, DiskOpenMode mode, bool holdsWrites = false) => Open(path, mode);
+
     public IDiskDirectory? OpenDirectory(string path) => inner.OpenDirectory(path);
 
     public bool FileExists(string path) => inner.FileExists(path);
@@ -58,9 +62,27 @@ internal sealed class SlowDiskFile(IDiskFile inner, SlowDisk disk) : IDiskFile
 
     public int Read(long offset, Span<byte> buffer) => inner.Read(offset, buffer);
 
+    public bool IsMissingInCache(long offset, int length) => false;
+
+    public bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => false;
+
     public void Write(long offset, ReadOnlySpan<byte> data) => inner.Write(offset, data);
 
+    public bool TryWrite(long offset, ReadOnlySpan<byte> data)
+    {
+        Write(offset, data);
+        return true;
+    }
+
+    public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => TryWrite(offset, data);
+
     public void SetLength(long length) => inner.SetLength(length);
+
+    public void Allocate(long length) => SetLength(length);
+
+    public bool TryFree(long offset, long length) => false;
 
     public void Sync()
     {

@@ -29,6 +29,11 @@ internal sealed class AnchoredDisk(IDisk inner) : IDisk, IDisposable
 
     public IDiskFile OpenToRead(string path) => Wrap(path, Call(path, inner.OpenToRead));
 
+    public IDiskFile? TryOpenWithReserve(string path, DiskOpenMode mode, bool holdsWrites = false) => Open(path, mode);
+
+    /// <summary>Gives out no handles, because this disk owns them; see <see cref="Hold"/>.</summary>
+    public IDiskDirectory? OpenDirectory(string path) => null;
+
     public bool FileExists(string path) => Call(path, inner.FileExists);
 
     public bool DirectoryExists(string path) => Call(path, inner.DirectoryExists);

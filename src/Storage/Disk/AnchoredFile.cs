@@ -33,6 +33,14 @@ internal sealed class AnchoredFile(AnchoredDisk disk, string path, IDiskFile inn
         }
     }
 
+    public bool TryWrite(long offset, ReadOnlySpan<byte> data)
+    {
+        Write(offset, data);
+        return true;
+    }
+
+    public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => TryWrite(offset, data);
+
     public bool IsMissingInCache(long offset, int length) => inner.IsMissingInCache(offset, length);
 
     public bool TryReadUncached(long offset, Span<byte> buffer) => inner.TryReadUncached(offset, buffer);

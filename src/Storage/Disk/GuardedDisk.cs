@@ -16,6 +16,11 @@ internal sealed class GuardedDisk(IDisk inner, Action check) : IDisk
 
     public IDiskFile OpenToRead(string path) => inner.OpenToRead(path);
 
+    public IDiskFile? TryOpenWithReserve(string path, DiskOpenMode mode, bool holdsWrites = false) => Open(path, mode);
+
+    /// <summary>Directories are held by the <see cref="AnchoredDisk"/>, which lies below this disk.</summary>
+    public IDiskDirectory? OpenDirectory(string path) => null;
+
     public bool FileExists(string path) => inner.FileExists(path);
 
     public bool DirectoryExists(string path) => inner.DirectoryExists(path);

@@ -82,6 +82,15 @@ internal sealed class HoldingFile(IDiskFile inner, long maxHeldBytes) : IDiskFil
         }
     }
 
+    /// <summary>Goes through <see cref="Write"/>, so that it cannot overtake a held write.</summary>
+    public bool TryWrite(long offset, ReadOnlySpan<byte> data)
+    {
+        Write(offset, data);
+        return true;
+    }
+
+    public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => TryWrite(offset, data);
+
     /// <summary>Passes the held writes to the file, in their order. Returns false if the disk is still full.</summary>
     public bool TryWriteHeld()
     {
@@ -101,6 +110,8 @@ internal sealed class HoldingFile(IDiskFile inner, long maxHeldBytes) : IDiskFil
         WriteHeld();
         inner.SetLength(length);
     }
+
+    public void Allocate(long length) => SetLength(length);
 
     public bool TryFree(long offset, long length) => inner.TryFree(offset, length);
 

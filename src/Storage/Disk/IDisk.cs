@@ -17,6 +17,7 @@ public enum DiskOpenMode
 /// The file system, as the storage uses it; tests replace it by a simulated disk. All calls are synchronous and thread-safe, and failures are
 /// <see cref="IOException"/>s. Creations, renames and deletions of files are durable only after <see cref="SyncDirectory"/>.
 /// </summary>
+/// <remarks>A wrapper of a disk or a file declares every method, because a default body would hide the layer below it. A test checks that.</remarks>
 public interface IDisk
 {
     /// <summary>Opens a file for reading and writing. Created files are readable and writable by their owner only.</summary>

@@ -25,6 +25,8 @@ internal sealed class LatchedDisk(IDisk inner, FailureLatch latch, SpaceReserve?
         return new LatchedDiskFile(file!, latch, reserve);
     }
 
+    public IDiskFile OpenToRead(string path) => Open(path, DiskOpenMode.Existing);
+
     /// <summary>Creates an optional file. Returns null if the disk is full.</summary>
     public IDiskFile? TryOpen(string path, DiskOpenMode mode = DiskOpenMode.OpenOrCreate)
     {
@@ -67,6 +69,9 @@ internal sealed class LatchedDisk(IDisk inner, FailureLatch latch, SpaceReserve?
 
         return file;
     }
+
+    /// <summary>Directories are held by the <see cref="AnchoredDisk"/>, which lies below this disk.</summary>
+    public IDiskDirectory? OpenDirectory(string path) => null;
 
     public bool FileExists(string path) => inner.FileExists(path);
 
@@ -193,6 +198,9 @@ internal sealed class LatchedDiskFile(IDiskFile inner, FailureLatch latch, Space
             }
         }
     }
+
+    /// <summary>Reserves no space. Only the <see cref="SpaceReserve"/> needs that, and its file is not latched.</summary>
+    public void Allocate(long length) => SetLength(length);
 
     /// <summary>
     /// Runs only one sync at a time, because the operating system reports a failure only once for each descriptor. If two syncs ran in parallel, one of them

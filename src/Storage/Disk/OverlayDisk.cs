@@ -31,6 +31,14 @@ public sealed class OverlayDisk(IDisk inner) : IDisk, IDisposable
         }
     }
 
+    /// <summary>Goes through <see cref="Open"/>, because the inner disk lacks the changes.</summary>
+    public IDiskFile OpenToRead(string path) => Open(path, DiskOpenMode.Existing);
+
+    public IDiskFile? TryOpenWithReserve(string path, DiskOpenMode mode, bool holdsWrites = false) => Open(path, mode);
+
+    /// <summary>A handle would lead past the changes.</summary>
+    public IDiskDirectory? OpenDirectory(string path) => null;
+
     public bool FileExists(string path)
     {
         lock (_gate)
@@ -200,13 +208,45 @@ public sealed class OverlayDisk(IDisk inner) : IDisk, IDisposable
 
         public long Length => content.Length;
 
+        public PathMatch CompareWithPath() => PathMatch.Unknown;
+
         public int Read(long offset, Span<byte> buffer) => content.Read(offset, buffer);
+
+        public bool IsMissingInCache(long offset, int length) => false;
+
+        public bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
+        public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => false;
 
         public void Write(long offset, ReadOnlySpan<byte> data) => content.Write(offset, data);
 
+        public bool TryWrite(long offset, ReadOnlySpan<byte> data)
+        {
+            Write(offset, data);
+            return true;
+        }
+
+        public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => TryWrite(offset, data);
+
         public void SetLength(long length) => content.SetLength(length);
 
+        public void Allocate(long length) => SetLength(length);
+
+        public bool TryFree(long offset, long length) => false;
+
         public void Sync()
+        {
+        }
+
+        public void StartWriting(long offset, long length)
+        {
+        }
+
+        public void WaitForWriting(long offset, long length)
+        {
+        }
+
+        public void DropCache()
         {
         }
 

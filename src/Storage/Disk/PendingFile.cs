@@ -20,6 +20,12 @@ internal sealed class PendingFile(IDisk disk, string path, Action onCreated) : I
 
     public int Read(long offset, Span<byte> buffer) => _file?.Read(offset, buffer) ?? 0;
 
+    public bool IsMissingInCache(long offset, int length) => false;
+
+    public bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => false;
+
     public void Write(long offset, ReadOnlySpan<byte> data) => Create(mustSucceed: true)!.Write(offset, data);
 
     public bool TryWrite(long offset, ReadOnlySpan<byte> data) => Create(mustSucceed: false)?.TryWrite(offset, data) == true;
@@ -29,11 +35,21 @@ internal sealed class PendingFile(IDisk disk, string path, Action onCreated) : I
 
     public void SetLength(long length) => Create(mustSucceed: true)!.SetLength(length);
 
+    public void Allocate(long length) => SetLength(length);
+
     public bool TryFree(long offset, long length) => _file?.TryFree(offset, length) == true;
 
     public void Sync() => _file?.Sync();
 
+    public void StartWriting(long offset, long length)
+    {
+    }
+
     public void WaitForWriting(long offset, long length) => _file?.WaitForWriting(offset, length);
+
+    public void DropCache()
+    {
+    }
 
     public void Dispose() => _file?.Dispose();
 

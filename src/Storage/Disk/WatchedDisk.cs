@@ -17,6 +17,11 @@ internal sealed class WatchedDisk(IDisk inner, OpenWaits waits) : IDisk
         return new WatchedDiskFile(inner.OpenToRead(path), waits);
     }
 
+    public IDiskFile? TryOpenWithReserve(string path, DiskOpenMode mode, bool holdsWrites = false) => Open(path, mode);
+
+    /// <summary>Directories are held by the <see cref="AnchoredDisk"/>, which lies below this disk.</summary>
+    public IDiskDirectory? OpenDirectory(string path) => null;
+
     public bool FileExists(string path)
     {
         using OpenWait wait = waits.Begin(path);
