@@ -94,7 +94,7 @@ internal sealed class Proposer(
         where TResponse : class, IMessage => ProposeAsRootAsync<TResponse>(request, isForLeaderOnly: true, isPriority, cancellation);
 
     /// <summary>Whether only the proposing member checks the caller. The state machine must keep applying these as earlier releases do.</summary>
-    private static bool IsUncheckedWhenApplied(InternalRaftRequest request) =>
+    internal static bool IsUncheckedWhenApplied(InternalRaftRequest request) =>
         request is { Alarm: not null } or { Compaction: not null } or { FolderLimit: not null } or { DowngradeInfoSet: not null };
 
     /// <summary>Checks the caller even if this member has caught up, because that may have happened since the service's check.</summary>
@@ -175,7 +175,7 @@ internal sealed class Proposer(
     }
 
     /// <summary>Whether the request changes users, roles, named tokens or folder limits.</summary>
-    private static bool ChangesAccess(InternalRaftRequest request) => request
+    internal static bool ChangesAccess(InternalRaftRequest request) => request
         is { AuthEnable: not null } or { AuthDisable: not null } or { NamedToken: not null } or { FolderLimit: not null }
         or { AuthUserAdd: not null } or { AuthUserDelete: not null } or { AuthUserChangePassword: not null }
         or { AuthUserGrantRole: not null } or { AuthUserRevokeRole: not null }

@@ -20,6 +20,8 @@ internal sealed class WatchRights(
     private static readonly EtcdError OthersMayResume = new(
         StatusCode.Unavailable, "etcdserver: a watch of this stream has lost its permission; the others may be opened again");
 
+    private static readonly EtcdError[] AccessErrors = [EtcdErrors.PermissionDenied, EtcdErrors.InvalidAuthToken, EtcdErrors.UserEmpty];
+
     /// <summary>Keeps a change of rights from falling between the check of a watcher and its creation. Taken before the store's lock.</summary>
     private readonly Lock _lock = new();
 
@@ -32,6 +34,9 @@ internal sealed class WatchRights(
 
     /// <summary>The reason in a response that refuses or cancels a watcher, in etcd's format.</summary>
     public static string ReasonOf(EtcdError error) => $"rpc error: code = {error.Code} desc = {error.Message}";
+
+    /// <summary>Returns the access error for which a watcher was refused or canceled; null for any other reason.</summary>
+    public static EtcdError? AccessErrorOf(WatchResponse response) => Array.Find(AccessErrors, error => ReasonOf(error) == response.CancelReason);
 
     /// <summary>Creates a watcher, or answers with its refusal.</summary>
     public async ValueTask CreateAsync(WatchCreateRequest request)

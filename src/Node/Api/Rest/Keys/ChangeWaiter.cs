@@ -13,8 +13,6 @@ namespace WebEtcd.Node.Api.Rest.Keys;
 internal sealed class ChangeWaiter(
     IKeyValueService keys, IWatchService watches, IChangeLogService changes, IHostApplicationLifetime lifetime, TimeProvider time)
 {
-    private static readonly EtcdError[] AccessErrors = [EtcdErrors.PermissionDenied, EtcdErrors.InvalidAuthToken, EtcdErrors.UserEmpty];
-
     /// <exception cref="EtcdException">The caller may not watch the keys, or the member stops or has lost its leader.</exception>
     /// <exception cref="ProblemException">The watch was refused or ended.</exception>
     public async Task WaitAsync(RestCall call, ReadWait wait)
@@ -98,7 +96,7 @@ internal sealed class ChangeWaiter(
             return false;
         }
 
-        if (Array.Find(AccessErrors, error => WatchRights.ReasonOf(error) == response.CancelReason) is { } refusal)
+        if (WatchRights.AccessErrorOf(response) is { } refusal)
         {
             throw new EtcdException(refusal);
         }

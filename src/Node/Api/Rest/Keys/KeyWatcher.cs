@@ -175,7 +175,7 @@ internal sealed class KeyWatcher(IWatchService watches, RestApiOptions options, 
 
     private static Problem ReasonOf(WatchResponse response) =>
         response.CompactRevision > 0 ? ServiceProblems.Of(EtcdErrors.Compacted)
-        : response.CancelReason == WatchRights.ReasonOf(EtcdErrors.PermissionDenied) ? ServiceProblems.Of(EtcdErrors.PermissionDenied)
+        : WatchRights.AccessErrorOf(response) == EtcdErrors.PermissionDenied ? ServiceProblems.Of(EtcdErrors.PermissionDenied)
         : new Problem(409, "watch_ended", response.CancelReason);
 
     public static void SetHeaders(HttpResponse response)
