@@ -25,10 +25,11 @@ internal sealed class ClientPortListenerFactory(ClientPortOptions options, ILogg
             MaxReadBufferSize = options.InitialStreamWindowBytes,
             MaxWriteBufferSize = options.HasSmallSendBuffers ? SmallSendBytes : DefaultSendBytes,
             CreateBoundListenSocket = endPoint => CreateListenSocket(endPoint, options),
-
-            // UnsafePreferInlineScheduling stays off. It handles packets one by one, which takes 1.4 to 1.7 times the CPU time per call.
             IOQueueCount = options.IoQueueCount,
             WaitForDataBeforeAllocatingBuffer = options.WaitForDataBeforeAllocatingBuffer,
+
+            // Inline scheduling handles packets one by one, which takes 1.4 to 1.7 times the CPU time per call.
+            UnsafePreferInlineScheduling = false,
         }),
         loggers);
 

@@ -90,7 +90,9 @@ public sealed record UnreadMember(ulong ClusterId, KnownMember Member);
 
 public enum PlanKind
 {
-    /// <summary>No copy is chosen, because none with the cluster's state was read, one that can be read was not, or a disk or a quorum has yet to answer.</summary>
+    /// <summary>
+    /// No copy is chosen, because none with the cluster's state was read, one that can be read was not, or a disk or a quorum has yet to answer.
+    /// </summary>
     FindOut,
 
     /// <summary>There is one option.</summary>

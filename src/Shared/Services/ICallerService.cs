@@ -18,7 +18,10 @@ public interface ICallerService
         }
     }
 
-    /// <summary>Whether the caller has the role root, according to this member's own state. Throws like <see cref="NameAsync"/>.</summary>
+    /// <summary>
+    /// Whether the caller has the role root, according to this member's own state. Throws <see cref="Errors.EtcdException"/> if there is no
+    /// valid token. Unlike <see cref="NameAsync"/>, it accepts a page's outdated JWT, because the Access page asks after its own changes.
+    /// </summary>
     ValueTask<bool> IsRootAsync(CallContext context);
 
     /// <summary>Whether authentication is on, and no user has this name. A stream that outlasts its login asks this.</summary>

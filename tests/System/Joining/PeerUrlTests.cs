@@ -133,7 +133,8 @@ public sealed partial class PeerUrlTests : ClusterTest
         ClusterMember first = cluster.Members[0];
         await PutAsync(first);
         string backup = first.DataDirectory + ".db";
-        Assert.Equal(0, (await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), [$"--endpoints={cluster.Endpoints}", "snapshot", "save", backup])).ExitCode);
+        string[] save = [$"--endpoints={cluster.Endpoints}", "snapshot", "save", backup];
+        Assert.Equal(0, (await CommandRun.OfAsync(ServerProgram.EtcdTool("etcdctl"), save)).ExitCode);
         await first.KillAsync();
         Directory.Delete(first.DataDirectory, recursive: true);
         string unused = NewUrl();

@@ -9,6 +9,7 @@ using WebEtcd.Node.Tests.Runs;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.Testing;
 
@@ -62,6 +63,17 @@ public sealed class RouteLab : IAsyncLifetime
     internal static async Task<CallContext> LoginAsync(ListeningNode node, Caller caller) =>
         caller == Caller.Anonymous ? CallContext.None : await AuthNode.Of(node.Services).LoginAsync(NameOf(caller), Password);
 
+    /// <summary>Describes what a refused call must not change. Each change of a user or a role raises the auth revision.</summary>
+    internal string DescribeState()
+    {
+        EtcdStateMachine machine = Node.Runtime.State.Machine;
+        AuthState auth = machine.Auth.State;
+        return $"revision {machine.Kv.CurrentRevision}, auth revision {auth.Revision}, "
+            + $"named tokens {string.Join(' ', auth.NamedTokens.All.Select(static token => token.Id).Order())}, "
+            + $"limits {string.Join(' ', machine.Limits.Folders.All.Select(static folder => folder.Limit))}, "
+            + $"leases {string.Join(' ', machine.Leases.Records().Select(static lease => (lease.Id, lease.TtlSeconds)))}";
+    }
+
     /// <summary>Puts back what earlier calls have removed, and returns a function that fills in the words of these texts.</summary>
     internal async Task<Func<string, string>> PrepareAsync(string texts)
     {
@@ -79,7 +91,8 @@ public sealed class RouteLab : IAsyncLifetime
 
         if (texts.Contains("limits", StringComparison.Ordinal))
         {
-            await Node.Get<ILimitService>().SetAsync(new FolderLimit("team/"u8.ToArray(), 1 << 30, 0, ReportsOnly: false), root);
+            // The rows set another size, so that a refused call that has set it is noticed.
+            await Node.Get<ILimitService>().SetAsync(new FolderLimit("team/"u8.ToArray(), 1 << 29, 0, ReportsOnly: false), root);
         }
 
         if (texts.StartsWith("follow", StringComparison.Ordinal))

@@ -61,18 +61,22 @@ public sealed class RouteMatrixTests(RouteLab lab) : IClassFixture<RouteLab>, ID
         {
             // A refused call must leave everything as it is, so only an allowed one needs new data.
             fill = fill is null || caller > row.Need ? await lab.PrepareAsync(row.Target + row.Proof) : fill;
-            long revision = lab.Node.Runtime.State.Machine.Kv.CurrentRevision;
+            string before = lab.DescribeState();
             (int status, string text) = await SendAsync(node, row, caller, fill);
 
             bool isAllowed = caller >= row.Need;
             bool hasProof = text.Contains(fill(row.Proof), StringComparison.Ordinal);
             bool isRight = isAllowed
                 ? status == row.Status && hasProof
-                : RefusalsOf(row, caller).Contains(status) && (!hasProof || row.Proof == "")
-                    && revision == lab.Node.Runtime.State.Machine.Kv.CurrentRevision;
+                : RefusalsOf(row, caller).Contains(status) && (!hasProof || row.Proof == "");
             if (!isRight || (caller < Caller.Reader && text.Contains(RouteMatrix.Secret, StringComparison.Ordinal)))
             {
                 wrong.Add($"{caller} should be {(isAllowed ? "allowed" : "refused")}, and got {status}: {text[..Math.Min(text.Length, 400)]}");
+            }
+
+            if (!isAllowed && lab.DescribeState() is var after && after != before)
+            {
+                wrong.Add($"The refused call of {caller} has changed\n{before}\nto\n{after}");
             }
         }
 
