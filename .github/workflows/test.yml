@@ -18,7 +18,7 @@ permissions:
   contents: read
 
 jobs:
-  # The README's test command, with nothing but the SDK.
+  # The README's test commands, with nothing but the SDK.
   sdk-only:
     strategy:
       fail-fast: false
@@ -38,6 +38,10 @@ jobs:
           key: nuget-${{ matrix.system }}-${{ hashFiles('Directory.Packages.props') }}
       # A limit of the job would cancel it, and that would block a release.
       - run: dotnet test
+        timeout-minutes: 30
+      # The slow tests, without the further seeds of the gate. On Linux, the gate runs them.
+      - if: ${{ !cancelled() && runner.os != 'Linux' }}
+        run: dotnet test --filter Gate=only
         timeout-minutes: 30
 
   raft-vectors:

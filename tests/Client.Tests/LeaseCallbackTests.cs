@@ -7,6 +7,7 @@ namespace WebEtcd.Client.Tests;
 public sealed class LeaseCallbackTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_callback_of_Lost_may_dispose_the_lease_and_wait_for_that()
     {
         TaskCompletionSource registered = new();

@@ -6,6 +6,7 @@ namespace WebEtcd.Client.Tests;
 public sealed class LeaseMarginTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_lease_is_lost_in_the_last_tenth_of_its_time()
     {
         await using ScriptedMember member = await ScriptedMember.StartAsync();

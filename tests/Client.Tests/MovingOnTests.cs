@@ -27,6 +27,7 @@ public sealed class MovingOnTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(null)]
     [InlineData("al")]
     public async Task A_read_and_its_sign_in_move_on(string? user)
@@ -47,6 +48,7 @@ public sealed class MovingOnTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_quiet_watch_moves_on()
     {
         _first.AnswerWatch(1);
@@ -91,6 +93,7 @@ public sealed class MovingOnTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_slow_read_at_a_member_that_serves_is_not_repeated()
     {
         _other.Hang("MemberList");

@@ -7,6 +7,7 @@ namespace WebEtcd.Client.Tests;
 public sealed class SilentMembersTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Members_that_fail_slowly_cause_the_warning_too()
     {
         using CapturedLogs logs = new();

@@ -67,6 +67,7 @@ public sealed class BypassTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task No_heartbeat_overtakes_a_value_that_does_not_arrive()
     {
         var streams = new RationedStreams();
@@ -94,6 +95,7 @@ public sealed class BypassTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_value_that_takes_longer_than_the_silence_limit_keeps_its_connection()
     {
         var quick = new PeerTransportOptions

@@ -156,6 +156,7 @@ public sealed class CallTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_call_may_take_long_while_pings_are_answered()
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

@@ -32,6 +32,7 @@ public sealed class ClaimedUrlTests
         Assert.Equal(counts, new UrlClaim([new Uri(claimed)], index).FindNewer([.. recorded.Split(',').Select(url => new Uri(url))], applied).Any());
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_claimed_URL_carries_messages_and_calls_until_its_index_is_applied()
     {
         await using TestPeer lagging = new(1, Quick) { Handler = { AppliedIndex = ClaimIndex - 1 } };

@@ -185,6 +185,7 @@ public sealed class HandshakeTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_connection_without_data_is_closed()
     {
         await using var peer = new TestPeer(1, new PeerTransportOptions { DialTimeout = TimeSpan.FromMilliseconds(50) });

@@ -11,6 +11,7 @@ public sealed class LinkDelayTests
     private static readonly TimeSpan OneWay = TimeSpan.FromMilliseconds(50);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Pings_calls_and_raft_messages_of_open_connections_are_delayed_and_keep_their_order()
     {
         var delays = new LinkDelays();

@@ -86,6 +86,7 @@ public sealed class NewAddressTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("behind NAT or a proxy")]
     [InlineData("a clone under another URL")]
     [InlineData("an earlier release")]
@@ -155,6 +156,7 @@ public sealed class NewAddressTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_clone_does_not_take_the_place_of_a_frozen_member()
     {
         Assert.SkipWhen(OperatingSystem.IsMacOS(), "macOS has only one loopback address");

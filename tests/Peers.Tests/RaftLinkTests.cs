@@ -145,6 +145,7 @@ public sealed class RaftLinkTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_peer_that_does_not_read_is_reported_once_and_disconnected()
     {
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -205,6 +206,7 @@ public sealed class RaftLinkTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_blocked_direction_disconnects_and_recovers_without_affecting_the_other(bool cutByReceiver)

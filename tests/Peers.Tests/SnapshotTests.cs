@@ -67,6 +67,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_interrupted_transfer_continues_where_it_stopped()
     {
         await using var a = new TestPeer(1, Fast);
@@ -211,6 +212,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_rate_of_a_snapshot_is_limited_without_a_timeout()
     {
         var options = new PeerTransportOptions

@@ -38,6 +38,7 @@ public sealed class ClusterTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(11)]
     [InlineData(12)]
     [InlineData(13)]

@@ -11,7 +11,7 @@ namespace WebEtcd.Simulation.Tests;
 public sealed class LateReadTests(ITestOutputHelper output)
 {
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Late_messages_of_reads_never_break_an_invariant()
     {
         var sum = new RunTotals();

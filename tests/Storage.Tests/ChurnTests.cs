@@ -23,6 +23,7 @@ public sealed class ChurnTests
     public static TheoryData<int> Seeds => new(Enumerable.Range(SeedRange.First, LongRun.Count(quick: 6, medium: 30, large: 100)));
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Seeds))]
     public void Random_churn_with_compactions_defragmentations_and_crashes_keeps_all_bounds(int seed)
     {

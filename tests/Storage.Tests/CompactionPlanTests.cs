@@ -99,6 +99,7 @@ public sealed class CompactionPlanTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_record_that_a_crash_left_half_moved_never_looks_damaged()
     {
         for (int crashAt = 1; crashAt < 90; crashAt++)

@@ -9,6 +9,7 @@ namespace WebEtcd.Storage.Tests;
 public sealed class CrashTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(CrashStyle.LoseAll)]
     [InlineData(CrashStyle.KeepAll)]
     [InlineData(CrashStyle.Shuffle)]

@@ -6,6 +6,7 @@ namespace WebEtcd.Storage.Tests;
 /// A sync fails, the process restarts on the same machine, and power is lost later. The data of the failed sync is
 /// still in the page cache, but its pages count as clean: readers see it, and no later sync writes it.
 /// </summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class FailedSyncTests
 {
     private const int Seed = 45;

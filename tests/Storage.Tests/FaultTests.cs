@@ -19,6 +19,7 @@ public sealed class FaultTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(DiskFault.InputOutputError)]
     [InlineData(DiskFault.ShortWrite)]
     public void After_a_failure_nothing_is_acknowledged_any_more_and_nothing_acknowledged_is_lost(DiskFault fault)

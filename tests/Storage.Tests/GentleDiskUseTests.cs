@@ -99,6 +99,7 @@ public sealed class GentleDiskUseTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public void The_space_of_a_large_file_is_freed_in_steps(bool isCheckpointDue)
@@ -113,6 +114,7 @@ public sealed class GentleDiskUseTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void While_checkpoints_are_due_each_frees_more_than_was_written_but_not_all_at_once()
     {
         using RevisionStore store = Open();

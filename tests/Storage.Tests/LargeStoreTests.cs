@@ -43,6 +43,7 @@ public sealed class LargeStoreTests : IDisposable
     public void Dispose() => _storage.Dispose();
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -69,6 +70,7 @@ public sealed class LargeStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Obsolete_records_and_deletions_do_not_pile_up()
     {
         var random = new Random(4);

@@ -5,6 +5,7 @@ namespace WebEtcd.Storage.Tests;
 
 /// <summary>Many stores, each with several crashes.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class ManyLivesTests
 {
     [Fact]

@@ -352,6 +352,7 @@ public sealed class RevisionStoreTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Interrupted_compactions_leave_no_large_record_that_looks_damaged()
     {
         for (int firstSteps = 1; firstSteps < 12; firstSteps += 2)

@@ -21,6 +21,7 @@ public sealed class SlipTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Slips))]
     public void A_slip_damages_no_copy_and_loses_no_write(SlipTarget target, SlipAction action, string sequel)
     {
@@ -58,6 +59,7 @@ public sealed class SlipTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Checkpoints_that_delete_files_are_not_reported()
     {
         using RealStorage open = Fill();

@@ -7,6 +7,7 @@ namespace WebEtcd.Storage.Tests;
 
 /// <summary>Power is lost, or the disk fails, at every single operation while a snapshot is received and installed, and after that.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class SnapshotCrashTests : IDisposable
 {
     // Quick runs try only some of the operations, and each row of a test begins at another one.

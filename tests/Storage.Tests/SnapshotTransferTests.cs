@@ -130,6 +130,7 @@ public abstract class SnapshotTransferTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Damage_on_the_senders_disk_is_found_before_anything_is_believed()
     {
         // The checksums of blocks are computed while sending, so only the checksums of the records can find data that the disk had already lost.

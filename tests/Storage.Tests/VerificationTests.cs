@@ -7,6 +7,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Storage.Tests;
 
 /// <summary>A pass over the disk finds damage in each kind of file, and calls nothing else damage.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class VerificationTests : IDisposable
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);

@@ -5,7 +5,7 @@ namespace WebEtcd.Testing;
 /// <summary>The size of random tests: quick with <c>dotnet test</c>, medium when <c>tests/System</c> starts them, large on request.</summary>
 public static class LongRun
 {
-    /// <summary>1 for a long run, <see cref="Medium"/> for a medium one. Only the simulation knows the value "gate".</summary>
+    /// <summary>1 for a long run, <see cref="Medium"/> for a medium one. Only <see cref="Gate"/> knows the value "gate".</summary>
     public const string Variable = "WEBETCD_LONG_RUN";
 
     public const string Medium = "medium";

@@ -18,6 +18,7 @@ public sealed class ConnectionTests : IAsyncDisposable
     private readonly DashboardContext _context = new(members: 3);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_node_that_is_cut_off_offers_the_members_that_work()
     {
         IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("", "ready");
@@ -28,6 +29,7 @@ public sealed class ConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_page_Cluster_of_a_node_that_is_cut_off_says_so_once()
     {
         OpenWithoutQuorum("", "ready");
@@ -40,6 +42,7 @@ public sealed class ConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_new_cluster_is_not_advised_while_a_missing_member_answers()
     {
         IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("alive", "");
@@ -48,6 +51,7 @@ public sealed class ConnectionTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_new_cluster_is_the_last_resort_when_no_missing_member_answers()
     {
         IRenderedComponent<OverviewPage> page = OpenWithoutQuorum("", "");

@@ -17,6 +17,7 @@ public sealed class FindingNoticesTests : IAsyncDisposable
     public FindingNoticesTests() => _context.Services.AddSingleton<TimeProvider>(_time);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_new_finding_has_one_notice_until_it_ends()
     {
         Lose(2);
@@ -38,6 +39,7 @@ public sealed class FindingNoticesTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Closed_notices_and_those_seen_on_the_overview_do_not_return()
     {
         IRenderedComponent<FindingNotices> notices = _context.Open<FindingNotices>("/ui/keys");
@@ -57,6 +59,7 @@ public sealed class FindingNoticesTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/ui/keys", 3)]
     [InlineData("/ui/cluster", 3)]
     [InlineData("/ui/cluster", 1)]
@@ -73,6 +76,7 @@ public sealed class FindingNoticesTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_experiment_gets_no_notice_unless_its_finding_outlasts_it()
     {
         FakePlayground playground = new();

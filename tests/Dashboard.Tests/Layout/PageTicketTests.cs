@@ -20,6 +20,7 @@ public sealed class PageTicketTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_ticket_stays_valid_until_the_page_has_had_the_next_one_for_a_minute()
     {
         _context.Open<PageTicket>("/ui/keys");

@@ -36,6 +36,7 @@ public sealed class FeedTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_hidden_tab_is_updated_every_ten_seconds_and_when_it_is_shown()
     {
         var time = new SetSeconds();

@@ -6,6 +6,7 @@ namespace WebEtcd.Dashboard.Tests.Streams;
 public sealed class LiveComponentTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_canceled_update_of_one_component_does_not_end_those_of_the_others()
     {
         await using DashboardContext context = new();
@@ -24,6 +25,7 @@ public sealed class LiveComponentTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Only_the_calls_of_an_update_are_automatic()
     {
         await using DashboardContext context = new();

@@ -83,6 +83,7 @@ public sealed class SecretLinesTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Formats))]
     public void No_difference_excerpt_or_dry_run_contains_a_part_of_a_secret(string format)
     {

@@ -8,6 +8,7 @@ namespace WebEtcd.Logic.Tests.Search;
 public sealed class LinearRegexTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("(.*a.{5000})")]
     [InlineData("a.{5000}z")]
     [InlineData("a.{300}z")]

@@ -31,6 +31,7 @@ public sealed class AuditLogTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Dropped_lines_are_counted_and_reported_later(bool isFull)

@@ -12,6 +12,7 @@ public sealed class BackupKeyTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Whitespace_and_byte_order_mark_around_the_secret_are_ignored()
     {
         byte[] expected = Read(Encoding.UTF8.GetBytes(Secret)).Derive(Salt);

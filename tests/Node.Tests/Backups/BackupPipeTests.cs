@@ -6,6 +6,7 @@ using WebEtcd.Testing.Disk;
 
 namespace WebEtcd.Node.Tests.Backups;
 
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class BackupPipeTests : IDisposable
 {
     private const int ChunkBytes = 32 << 10;

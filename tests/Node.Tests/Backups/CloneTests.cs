@@ -14,6 +14,7 @@ using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 namespace WebEtcd.Node.Tests.Backups;
 
 /// <summary>A whole member and a clone of its data directory write into one chain.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed partial class CloneTests : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-clone-");

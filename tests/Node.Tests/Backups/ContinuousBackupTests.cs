@@ -20,6 +20,7 @@ namespace WebEtcd.Node.Tests.Backups;
 
 /// <summary>A whole member saves its changes, and the command restores them.</summary>
 [Collection(nameof(S3Environment))]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-continuous-");

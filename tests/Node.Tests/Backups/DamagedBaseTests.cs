@@ -22,6 +22,7 @@ public sealed class DamagedBaseTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, false)]
     [InlineData(EndFrameBytes, false)]
     [InlineData(EndFrameBytes, true)]

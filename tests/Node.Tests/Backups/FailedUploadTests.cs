@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Tests.Backups;
 
 /// <summary>Whole members whose uploads or read-backs fail in a bucket.</summary>
 [Collection(nameof(S3Environment))]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class FailedUploadTests : IDisposable
 {
     private static readonly S3Fault Broken = new(400, "BadRequest");

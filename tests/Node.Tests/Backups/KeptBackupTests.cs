@@ -309,6 +309,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Neither_latest_nor_doctor_takes_a_test_copy_that_an_idle_cluster_has_seen()
     {
         await using BackedUpNode production = await StartAsync("production");

@@ -15,6 +15,7 @@ using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 namespace WebEtcd.Node.Tests.Backups;
 
 /// <summary>A whole member whose data directory is older than its backups.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class NewestCopyTests : IDisposable
 {
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-copies-");

@@ -142,6 +142,7 @@ public sealed class S3PlaceTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_failed_backup_leaves_no_file()
     {
         byte[] content = new byte[LargeBytes];

@@ -87,6 +87,7 @@ public sealed class RaftDriverTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_commit_alone_is_synced_without_further_work()
     {
         Append(Founded + 1);

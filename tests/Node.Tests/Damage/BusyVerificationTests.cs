@@ -8,6 +8,7 @@ using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Damage;
 
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class BusyVerificationTests
 {
     [Fact]

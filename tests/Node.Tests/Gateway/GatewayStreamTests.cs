@@ -9,6 +9,7 @@ using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Tests.Gateway;
 
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class GatewayStreamTests
 {
     private const string Header = "\"header\":{\"cluster_id\":\"14841639068965178418\",\"member_id\":\"10276657743932975437\",\"revision\":\"7\",\"raft_term\":\"2\"}";

@@ -11,6 +11,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Gateway;
 
 /// <summary>A request body that stays open after its response must not hold up the stop. These nodes would wait for it without a limit.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class OpenBodyTests : IAsyncLifetime
 {
     private const string Chunked = "Transfer-Encoding: chunked";

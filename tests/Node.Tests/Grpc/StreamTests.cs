@@ -248,6 +248,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Stopping_resets_a_stream_whose_client_does_not_read()
     {
         const ushort InitialWindowSize = 4;
@@ -269,6 +270,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Stopping_ends_open_streams_and_lets_a_unary_call_finish()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();

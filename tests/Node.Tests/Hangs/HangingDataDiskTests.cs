@@ -27,6 +27,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Node.Tests.Hangs;
 
 /// <summary>A whole member while its disk answers no call at all.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class HangingDataDiskTests : IAsyncDisposable
 {
     /// <summary>Three election timeouts of an <see cref="AuthNode"/>.</summary>

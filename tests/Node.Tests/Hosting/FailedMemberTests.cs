@@ -34,6 +34,7 @@ public sealed class FailedMemberTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_host_stops_although_a_service_keeps_waiting(bool isStoppingAlready)

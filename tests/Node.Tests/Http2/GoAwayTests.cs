@@ -56,6 +56,7 @@ public sealed class GoAwayTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_client_that_does_not_answer_the_ping_gets_the_second_frame_too()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();

@@ -113,6 +113,7 @@ public sealed class Http2ConnectionTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_idle_connection_is_closed_although_its_client_answers_pings()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync(port => (port.IdleTimeout, port.KeepAlivePingDelay) = (TimeSpan.FromSeconds(3), TimeSpan.FromSeconds(1)));
@@ -123,6 +124,7 @@ public sealed class Http2ConnectionTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_client_that_does_not_answer_pings_is_disconnected()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync(

@@ -4,6 +4,7 @@ using WebEtcd.Shared.Protos;
 namespace WebEtcd.Node.Tests.Http2;
 
 /// <summary>The rules of RFC 9113 that a client can break, one by one.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class ProtocolRuleTests
 {
     private static readonly Dictionary<string, ProtocolRule> Rules = ConnectionRules.All.Concat(RequestRules.All).ToDictionary(static rule => rule.Name);

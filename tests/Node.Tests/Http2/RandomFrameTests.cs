@@ -27,6 +27,7 @@ public sealed class RandomFrameTests
     private readonly ConcurrentDictionary<string, bool> _seen = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task After_random_frames_the_node_serves_and_has_released_all_memory()
     {
         await using ListeningNode node = await ListeningNode.StartAsync();

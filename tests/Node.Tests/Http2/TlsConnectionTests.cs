@@ -17,6 +17,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Http2;
 
 /// <summary>With TLS, one HTTP/2 connection carries gRPC for the own server and any other request for Kestrel, in any order.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class TlsConnectionTests
 {
     private const string RangePath = "/etcdserverpb.KV/Range";

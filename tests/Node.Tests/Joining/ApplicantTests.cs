@@ -114,6 +114,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Founding_survives_a_restart_or_a_wipe_after_every_step()
     {
         const int Steps = 12;

@@ -102,6 +102,7 @@ public sealed class JoinPortTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_restarted_member_is_alive_until_it_has_caught_up()
     {
         string directory = Directory.CreateTempSubdirectory("webetcd-join-").FullName;

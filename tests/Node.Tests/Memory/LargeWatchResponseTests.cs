@@ -25,6 +25,7 @@ using ListeningNode = WebEtcd.Node.Tests.Http2.ListeningNode;
 namespace WebEtcd.Node.Tests.Memory;
 
 /// <summary>A revision whose events, as JSON, are larger than the share for responses.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class LargeWatchResponseTests
 {
     private const int Keys = 40_000;

@@ -20,6 +20,7 @@ public sealed class RunningReadsTests
     private static readonly ByteString Small = AuthNode.Bytes("small");
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("key", false)]
     [InlineData("key", true)]
     [InlineData("descending", false)]

@@ -12,6 +12,7 @@ namespace WebEtcd.Node.Tests.Observation;
 public sealed class CatchUpFindingsTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_member_that_its_cluster_does_not_reach_gets_a_warning_after_the_time_for_a_start()
     {
         await using EmptyNodeLab lab = await EmptyNodeLab.StartAsync();
@@ -28,7 +29,8 @@ public sealed class CatchUpFindingsTests
             Assert.Equal(FindingLevel.Warning, Assert.Single(source.FindProblems()).Level);
 
             Finding shown = Assert.Single(FindingsOf(node));
-            Assert.EndsWith($"reach {node.Get<Node.Options.MemberOptions>().InitialAdvertisePeerUrls[0].OriginalString}.", shown.NextStep, StringComparison.Ordinal);
+            string peerUrl = node.Get<Node.Options.MemberOptions>().InitialAdvertisePeerUrls[0].OriginalString;
+            Assert.EndsWith($"reach {peerUrl}.", shown.NextStep, StringComparison.Ordinal);
         }
 
         lab.Release();

@@ -52,7 +52,7 @@ public sealed partial class FlagMatrixTests
         Assert.True(text.Length == 0, text);
     }
 
-    /// <summary>The gate runs all tests outside <c>tests/System</c>, with <c>dotnet test</c>.</summary>
+    /// <summary>The gate runs all tests outside <c>tests/System</c>, including the slow ones that <c>dotnet test</c> leaves out.</summary>
     private static string? FindProblem(string test, string flag)
     {
         string[] path = test.Split('/');

@@ -158,6 +158,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0)]
     [InlineData(1)]
     public async Task After_its_time_a_read_answers_as_usual(int seconds)
@@ -174,30 +175,37 @@ public sealed class BlockingReadTests : IAsyncDisposable
         Assert.Empty(Sessions);
     }
 
-    [Theory]
-    [InlineData("keys/a?wait=301", "'wait' must be an integer from 0 to 300")]
-    [InlineData("keys/a?wait=30s", "'wait' must be an integer from 0 to 300: the number of seconds, without a unit.")]
-    [InlineData("watch/a?timeout=30s", "the number of seconds, without a unit.")]
-    [InlineData("keys/a?wait=300&after=1s", "'after' must be an integer from 0.")]
-    [InlineData("keys/a?wait", "'wait' must be an integer")]
-    [InlineData("keys/a?wait=true", "'wait' must be an integer")]
-    [InlineData("keys/a?wait=300&after=", "'after' must be an integer")]
-    [InlineData("keys/a?wait=300&after=-1", "'after' must be an integer")]
-    [InlineData("keys/a?after=1", "'after' needs 'wait'")]
-    [InlineData("keys?after=1", "'after' needs 'wait'")]
-    [InlineData("keys/a?wait=300&revision=1", "'wait' cannot be combined")]
-    [InlineData("keys?wait=300&revision=1", "'wait' cannot be combined")]
-    [InlineData("keys?wait=300&cursor=x", "'wait' cannot be combined")]
-    [InlineData("keys?wait=300&limit=0", "'limit' must be")]
-    [InlineData("keys/a?wait=300&index=1", "'index' is not known")]
-    public async Task A_wrong_parameter_is_refused_before_the_wait(string read, string cause)
+    /// <summary>A refusal changes nothing, so all cases share one node.</summary>
+    [Fact]
+    public async Task A_wrong_parameter_is_refused_before_the_wait()
     {
+        (string Read, string Cause)[] cases =
+        [
+            ("keys/a?wait=301", "'wait' must be an integer from 0 to 300"),
+            ("keys/a?wait=30s", "'wait' must be an integer from 0 to 300: the number of seconds, without a unit."),
+            ("watch/a?timeout=30s", "the number of seconds, without a unit."),
+            ("keys/a?wait=300&after=1s", "'after' must be an integer from 0."),
+            ("keys/a?wait", "'wait' must be an integer"),
+            ("keys/a?wait=true", "'wait' must be an integer"),
+            ("keys/a?wait=300&after=", "'after' must be an integer"),
+            ("keys/a?wait=300&after=-1", "'after' must be an integer"),
+            ("keys/a?after=1", "'after' needs 'wait'"),
+            ("keys?after=1", "'after' needs 'wait'"),
+            ("keys/a?wait=300&revision=1", "'wait' cannot be combined"),
+            ("keys?wait=300&revision=1", "'wait' cannot be combined"),
+            ("keys?wait=300&cursor=x", "'wait' cannot be combined"),
+            ("keys?wait=300&limit=0", "'limit' must be"),
+            ("keys/a?wait=300&index=1", "'index' is not known"),
+        ];
         await StartAsync();
 
-        Answer answer = await GetAsync(read);
+        foreach ((string read, string cause) in cases)
+        {
+            Answer answer = await GetAsync(read);
 
-        Assert.Equal((400, "bad_parameter"), (answer.Status, answer.Code));
-        Assert.Contains(cause, answer.Text, StringComparison.Ordinal);
+            Assert.Equal((read, 400, "bad_parameter"), (read, answer.Status, answer.Code));
+            Assert.Contains(cause, answer.Text, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
@@ -290,6 +298,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, "no leader")]
     [InlineData(true, "stalled")]
     public async Task A_member_that_gets_no_more_changes_ends_a_waiting_read(bool isStalled, string cause)

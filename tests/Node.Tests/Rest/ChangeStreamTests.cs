@@ -56,6 +56,7 @@ public sealed class ChangeStreamTests : IAsyncLifetime
 
     /// <param name="distance">The compacted revision minus that of the event.</param>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("user=ann", false, 0, "problem")]
     [InlineData("address=10.", false, 1, "problem")]
     [InlineData("way=rest", false, 1, "problem")]

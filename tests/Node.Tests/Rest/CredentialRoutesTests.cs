@@ -220,6 +220,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("watch//app/?prefix", "*/*", "id: 1\n\n")]
     [InlineData("watch//app/?prefix", "text/event-stream", "event: position\nid: 1\ndata\n\n")]
     [InlineData("changes//app/?prefix&follow", "application/json, text/event-stream", "event: position\nid: 1\ndata\n\n")]

@@ -24,6 +24,7 @@ public sealed class EmptyInputTests(RawRestPort port) : IClassFixture<RawRestPor
     private static readonly ByteString Zero = ByteString.CopyFrom(0);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("PUT keys/a", "If-Match:", "new", "bad_tag", "If-Match is empty")]
     [InlineData("PUT keys?key=a&ttl=600", "If-Match:", "new", "bad_tag", "If-Match is empty")]
     [InlineData("PUT keys/a", "If-Match: ,", "new", "bad_tag", "a tag has quotes")]
@@ -124,6 +125,7 @@ public sealed class EmptyInputTests(RawRestPort port) : IClassFixture<RawRestPor
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("PUT keys/a", null, null, "a= a/b=old")]
     [InlineData("PUT keys/a?ttl=600", null, null, "a=(lease) a/b=old")]
     [InlineData("PUT keys/a", "If-Match: *", null, "a= a/b=old")]

@@ -17,6 +17,7 @@ namespace WebEtcd.Node.Tests.Rest;
 public sealed class KeyWatcherTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, ":")]
     [InlineData(false, ": no leader")]
     public async Task An_idle_stream_has_heartbeats_and_the_revision(bool hasLeader, string heartbeat)
@@ -68,6 +69,7 @@ public sealed class KeyWatcherTests
 
     /// <summary>The store gives no progress to a watcher that is behind.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_stream_asks_for_progress_at_its_timeout_and_keeps_its_position_without_an_answer()
     {
         FakeWatchService watches = new();

@@ -9,6 +9,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Rest;
 
 /// <summary>Headers, positions and boundary values of <c>/api/v1</c>, on a complete node.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class RestDetailsTests : IAsyncLifetime
 {
     private ListeningNode _node = null!;

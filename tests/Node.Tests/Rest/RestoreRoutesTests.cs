@@ -20,6 +20,7 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.Node.Tests.Rest;
 
 /// <summary>Restores of folders from backups, on the services of a complete member.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class RestoreRoutesTests : IAsyncLifetime
 {
     private const string OwnSecret = "the secret of this member, long enough";

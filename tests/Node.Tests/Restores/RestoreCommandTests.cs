@@ -20,6 +20,7 @@ using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 namespace WebEtcd.Node.Tests.Restores;
 
 /// <summary>What <c>snapshot restore</c>, <c>download</c> and <c>list</c> choose and print, with the backups of a whole member.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed partial class RestoreCommandTests : IDisposable
 {
     private static readonly string[] FirstOfTwo =

@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Tests.Restores;
 
 /// <summary>Restores from a bucket whose pieces are merged, vanish or fail while the restore runs.</summary>
 [Collection(nameof(S3Environment))]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class RunningClusterTests(S3Environment bucket) : IDisposable
 {
     private const string Place = "s3://bucket/running";

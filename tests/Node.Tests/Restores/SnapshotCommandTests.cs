@@ -15,6 +15,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Node.Tests.Restores;
 
 /// <summary>The command with the directories and the compressed files that it meets on real machines.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class SnapshotCommandTests : IDisposable
 {
     private static readonly Lazy<Task<byte[]>> Backup = new(SaveAsync);

@@ -11,6 +11,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Retention;
 
 /// <summary>Automatic compaction of a complete member, whose clocks the test moves.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class HistoryRetentionTests : IAsyncLifetime
 {
     private const string SmallQuota = "--quota-backend-bytes=16777216";

@@ -9,6 +9,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Node.Tests.Runs;
 
 /// <summary>An undo never deletes the only copy of a value.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class OnlyCopyTests
 {
     [Theory]

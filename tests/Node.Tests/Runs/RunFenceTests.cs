@@ -12,6 +12,7 @@ namespace WebEtcd.Node.Tests.Runs;
 /// <summary>
 /// A step of a run is held after all checks of its member, as if that were frozen. Another member then acts on the run.
 /// </summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class RunFenceTests
 {
     /// <summary>By this clock, the last entry of every run is old.</summary>

@@ -44,6 +44,7 @@ public sealed class RunStepTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_limit_that_is_set_during_a_run_sizes_its_next_steps()
     {
         await using AuthNode node = await AuthNode.StartAsync("--max-request-bytes=150000");

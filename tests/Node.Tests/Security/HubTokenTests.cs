@@ -15,6 +15,7 @@ using WebEtcd.Testing;
 namespace WebEtcd.Node.Tests.Security;
 
 /// <summary>The streams of the public hub, for a caller whose named token or user ends.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class HubTokenTests
 {
     [Theory]

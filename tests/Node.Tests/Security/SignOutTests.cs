@@ -80,6 +80,7 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_running_service_sends_its_rows_without_being_asked()
     {
         Start(0, TimeProvider.System);

@@ -16,6 +16,7 @@ public sealed class BackupStreamTests
     private const int Versions = 40;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_client_that_pauses_gets_the_history_that_is_compacted_meanwhile()
     {
         await using AuthNode node = await StartAsync();

@@ -42,6 +42,7 @@ public sealed class MemberChangeCheckTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0, "etcdserver: member not found")]
     [InlineData(2, "etcdserver: unhealthy cluster")]
     public async Task After_one_election_timeout_the_refusal_stands_only_without_a_leader(ulong leader, string expected)

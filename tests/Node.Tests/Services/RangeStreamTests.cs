@@ -27,6 +27,7 @@ public sealed class RangeStreamTests
     public static TheoryData<int> Seeds => [.. SeedRange.Of("WEBETCD_NODE_SEEDS", 1)];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Seeds))]
     public async Task A_stream_equals_the_range_or_is_refused_with_every_combination_of_options(int seed)
     {

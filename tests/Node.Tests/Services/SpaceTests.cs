@@ -77,6 +77,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_store_near_its_quota_warns_once_until_it_shrinks()
     {
         await using AuthNode node = await StartAsync();
@@ -110,6 +111,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Defragmentation_deletes_the_values_that_a_compaction_has_left_behind_many_live_ones()
     {
         const int Keys = 80;

@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Tests.Spans;
 
 /// <summary>What a collector receives from a whole member.</summary>
 [Collection(TracedNode.Collection)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class SpanExportTests : IDisposable
 {
     private const string Address = "--distributed-tracing-address=";

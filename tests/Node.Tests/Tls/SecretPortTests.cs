@@ -95,6 +95,7 @@ public sealed class SecretPortTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_rotation_keeps_the_connections_of_members_and_closes_those_of_the_old_file()
     {
         TestNode one = Start(_secret), other = Start(_secret), removed = Start(_secret);
@@ -152,6 +153,7 @@ public sealed class SecretPortTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_check_that_fails_does_not_end_the_checks()
     {
         TestNode node = Start(_secret);

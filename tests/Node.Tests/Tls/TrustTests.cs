@@ -14,6 +14,7 @@ using WebEtcd.Testing.Tls;
 namespace WebEtcd.Node.Tests.Tls;
 
 /// <summary>Both ports, outgoing peer connections, --follow and the commands trust the same certificates, in real handshakes.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class TrustTests : IDisposable
 {
     private readonly CapturedLogs _logs = new();

@@ -26,6 +26,7 @@ public sealed class WriteMatrixTests(WriteLab lab) : IClassFixture<WriteLab>
         Assert.Empty(Enum.GetValues<KindOneofCase>().Except(WriteMatrix.Rows.Select(way => way.Action)));
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Cells))]
     public Task A_way_of_writing_keeps_a_promise(string way, Promise promise, WriteSize size)
     {

@@ -8,6 +8,7 @@ public sealed class ModelCheckerTests(ITestOutputHelper output)
     public static MatrixTheoryData<string, bool> Searches => new(Scenario.All.Select(scenario => scenario.Name), [true, false]);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Searches))]
     public void No_run_within_the_bounds_violates_an_invariant(string name, bool preVote)
     {

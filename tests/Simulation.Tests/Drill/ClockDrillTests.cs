@@ -14,7 +14,7 @@ public sealed class ClockDrillTests(ITestOutputHelper output)
         [ClockEpisodes.Restored, ClockEpisodes.Ambiguous, ClockEpisodes.Pruned, nameof(ClockEpisodes.RemoveMember)];
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_wrong_clock_changes_no_restore_and_stops_no_pruning()
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 30, large: 500))];

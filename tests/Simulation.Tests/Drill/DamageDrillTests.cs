@@ -28,6 +28,7 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
         [1], output, seed => DrillRun.RunWithDamage(seed, plant: null, damage => [damage.JudgeResumedMajority], size: 3).Checks.Counts);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_member_whose_damaged_store_a_snapshot_has_replaced_is_replaced_after_new_damage()
     {
         SortedDictionary<string, int> totals = JoinSeeds.RunAll([17841246], output, seed => DrillRun.RunWithDamage(seed).Checks.Counts);

@@ -51,6 +51,7 @@ public sealed class DamagedReadDrillTests
     public static TheoryData<Course> Courses => [.. Enum.GetValues<Course>()];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Courses))]
     public void After_a_flip_in_a_record_each_read_is_right_or_fails(Course course)
     {
@@ -96,6 +97,7 @@ public sealed class DamagedReadDrillTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void After_a_flip_in_an_outline_each_read_is_right()
     {
         KeyValue pair = PairsOf("cold")[1];

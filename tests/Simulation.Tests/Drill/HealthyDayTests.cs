@@ -6,6 +6,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.Drill;
 
 /// <summary>Three members with hourly and continuous backups, of which each keeps only its last. All times are simulated.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class HealthyDayTests
 {
     /// <summary>

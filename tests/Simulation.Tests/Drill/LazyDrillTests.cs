@@ -6,6 +6,7 @@ namespace WebEtcd.Simulation.Tests.Drill;
 
 /// <summary>The drill with disks that are set back, misleading disasters, and a <see cref="LazyOperator"/>.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class LazyDrillTests(ITestOutputHelper output)
 {
     private static readonly string[] s_expected =
@@ -15,7 +16,6 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
     ];
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_first_advice_of_any_member_keeps_the_newest_copy()
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 60, large: 1000))];

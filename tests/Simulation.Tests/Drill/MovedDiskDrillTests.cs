@@ -6,6 +6,7 @@ namespace WebEtcd.Simulation.Tests.Drill;
 
 /// <summary>The drill with disks on new machines, and a <see cref="LiteralOperator"/>.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class MovedDiskDrillTests(ITestOutputHelper output)
 {
     [Theory]
@@ -17,7 +18,6 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
     [InlineData(nameof(MovedDiskEpisodes.MountForeignDisk), Novelty.Address)]
     [InlineData(nameof(MovedDiskEpisodes.MountForeignDisk), Novelty.Name)]
     [InlineData(nameof(MovedDiskEpisodes.MountForeignDisk), Novelty.Both)]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_printed_steps_end_with_all_members_and_hide_no_newer_data(string episode, Novelty novelty)
     {
         JoinSeeds.RunAll(DrawSeeds(), output, seed => Run(seed, episode, novelty, joins: seed % 3 == 0, stopsMember: null).Checks.Counts);
@@ -27,7 +27,6 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
     [Theory]
     [InlineData(nameof(MovedDiskEpisodes.AdvertiseAliases))]
     [InlineData(nameof(MovedDiskEpisodes.KeepStaleFlags))]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void A_network_fault_is_repaired_without_a_forced_start_whatever_the_flags_say(string episode)
     {
         int[] seeds = DrawSeeds();
@@ -41,7 +40,6 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
     [Theory]
     [InlineData(nameof(MovedDiskEpisodes.SwapAddresses))]
     [InlineData(nameof(MovedDiskEpisodes.MoveAll))]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_conditional_steps_end_with_all_members_at_their_advertised_URLs(string episode)
     {
         int[] seeds = DrawSeeds();

@@ -18,7 +18,7 @@ public sealed class SetBackDrillTests(ITestOutputHelper output)
     ];
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_newest_copy_is_never_thrown_away()
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 2, gate: 8, medium: 60, large: 200))];

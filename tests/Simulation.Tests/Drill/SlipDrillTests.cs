@@ -18,7 +18,7 @@ public sealed class SlipDrillTests(ITestOutputHelper output)
     [InlineData(nameof(SlipEpisodes.LoseAllButRemoved), true, "remedies Rescue")]
     [InlineData(nameof(SlipEpisodes.LoseOneAfterRemoval), false, "remedies Force")]
     [InlineData(nameof(SlipEpisodes.LoseOneAfterRemoval), true, "remedies Force")]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_printed_steps_serve_the_chosen_timeline_and_keep_the_others(string episode, bool joins, string expected)
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", Gate.Count(quick: 1, gate: 4, medium: 10, large: 100))];

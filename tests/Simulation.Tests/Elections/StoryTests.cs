@@ -11,10 +11,10 @@ namespace WebEtcd.Simulation.Tests.Elections;
 
 /// <summary>After cuts, kills and changes of the members, all members tell the same incidents and elections, and these are true.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed partial class StoryTests(ITestOutputHelper output)
 {
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void After_healing_all_members_tell_one_true_story()
     {
         List<int> failedSeeds = [];

@@ -13,7 +13,7 @@ public sealed class FollowTests(ITestOutputHelper output)
     private const int MaxPlantSeeds = 60;
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Random_faults_never_make_a_copy_differ_or_two_clusters_accept_writes()
     {
         int taken = 0;
@@ -41,7 +41,7 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Revisions_that_do_not_fit_into_memory_are_taken_from_backups()
     {
         List<long> refused = [];

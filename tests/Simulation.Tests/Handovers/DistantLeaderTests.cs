@@ -12,6 +12,7 @@ namespace WebEtcd.Simulation.Tests.Handovers;
 
 /// <summary>Clusters whose hosts are far apart: checks which member leads, and that planted bugs in the rules are found.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class DistantLeaderTests
 {
     private const int Patience = DistanceRun.Patience;
@@ -70,7 +71,6 @@ public sealed class DistantLeaderTests
         Assert.Equal(FindingCodes.LeaderPingsLate, Assert.Single(Flood(new DistanceRun(3))).Code);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void The_median_under_a_flood_is_found()
     {
         var run = new DistanceRun(3);
@@ -99,7 +99,6 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void The_lack_of_the_hourly_limit_is_found() =>
         AssertFound("the second within an hour", () => FillRouter(new DistanceRun(3, rules: new WithoutPause())));
 
@@ -117,7 +116,6 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void An_undone_move_is_found() =>
         AssertFound("it undoes a transfer", () => MoveToDistantMember(new DistanceRun(3, rules: new WithoutChoices()), secondsNear: 0));
 
@@ -142,7 +140,6 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_learner_that_counts_is_found() =>
         AssertFound("the expected state was not reached", () => MoveAwayWithLearner(new DistanceRun(3, rules: new CountingLearners())));
 
@@ -178,7 +175,6 @@ public sealed class DistantLeaderTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_invariant_holds_among_random_faults() => Assert.All(
         Enumerable.Range(SeedRange.First, Gate.Count(quick: 1, gate: 2, medium: 6, large: 20)), seed =>
     {
@@ -194,7 +190,6 @@ public sealed class DistantLeaderTests
 
     /// <summary>The leader of the moment is sent far away again and again, while pods join, leave and lose their volumes.</summary>
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_invariant_holds_while_members_join_by_themselves()
     {
         List<HandoverCheck> checks = [];

@@ -12,6 +12,7 @@ namespace WebEtcd.Simulation.Tests.Handovers;
 
 /// <summary>Clusters whose appends wait for seconds while heartbeats pass, under <see cref="ResignationCheck"/>.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class ResignationTests
 {
     [Theory]
@@ -131,7 +132,6 @@ public sealed class ResignationTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void The_lack_of_the_budget_is_found() =>
         AssertFound("the budget is spent", () => Overload(Settled(3, rules: new WithoutBudget()), seconds: 60));
 
@@ -157,7 +157,6 @@ public sealed class ResignationTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_resignation_without_a_quorum_is_found() =>
         AssertFound("the others are no quorum", () => ThrottleWithoutOneVoter(Settled(3, rules: new WithoutQuorum())));
 
@@ -181,7 +180,6 @@ public sealed class ResignationTests
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void The_invariants_hold_among_random_faults_after_a_resignation() =>
         Assert.All(Enumerable.Range(SeedRange.First, Gate.Count(quick: 1, gate: 2, medium: 6, large: 20)), seed =>
         {

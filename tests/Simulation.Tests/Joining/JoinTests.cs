@@ -13,6 +13,7 @@ public sealed class JoinTests(ITestOutputHelper output)
         ["lone nodes that gave way", "lone nodes that kept their data", "learners promoted"];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Random_starts_wipes_and_changes_of_size_never_make_two_clusters_or_lose_a_write()
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 10, medium: 40, large: 100))];
@@ -26,6 +27,7 @@ public sealed class JoinTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_size_that_is_lowered_without_a_quorum_founds_no_empty_cluster()
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 3, medium: 9, large: 60))];

@@ -5,12 +5,12 @@ namespace WebEtcd.Simulation.Tests.Leases;
 
 /// <summary>The guarantees of leases hold in random worlds, and those worlds find each injected bug.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class LeaseGuaranteeTests(ITestOutputHelper output)
 {
     private const int MostSeedsForBug = 60;
 
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void No_lease_ends_early_is_lost_or_ends_late()
     {
         (int renewals, int checkpoints, int ended) = (0, 0, 0);
@@ -36,35 +36,27 @@ public sealed class LeaseGuaranteeTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void Renewals_that_wait_for_each_other_are_found() => Find(new SerialRenewals(), LeaseGuarantees.Lost, LeaseFault.ApplyLag);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_checkpoint_that_undoes_a_renewal_is_found() => Find(new OverlookedCheckpoints(), LeaseGuarantees.Early, LeaseFault.SlowCommits);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_stall_without_a_grace_is_found() => Find(new NoGrace(), LeaseGuarantees.Lost, LeaseFault.PauseAll);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_grace_without_a_stall_is_found() => Find(new GraceWithoutStall(), LeaseGuarantees.Late, LeaseFault.HandOver);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_countdown_from_a_cleared_checkpoint_is_found() => Find(new EarlyPromotion(), LeaseGuarantees.Early, LeaseFault.CrashAll);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_countdown_before_the_first_commit_is_found() => Find(new HeldBackRenewals(), LeaseGuarantees.Lost, LeaseFault.LongCatchUp);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void An_expiry_that_ends_the_next_lease_with_its_id_is_found() => Find(new UncheckedExpiries(), LeaseGuarantees.Early, LeaseFault.ApplyLag);
 
     [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
     public void A_renewal_without_confirmed_leadership_is_found() => Find(new RenewalsWithoutQuorum(), LeaseGuarantees.Early, LeaseFault.PauseLeader);
 
     private (int Renewals, int Checkpoints, int Ended) Run(int seed, int? electionMs)

@@ -251,6 +251,7 @@ public sealed class LeaseScenarioTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_queued_stream_that_requires_a_leader_leaves_a_cut_off_follower_in_time()
     {
         using LeaseWorld world = Start();

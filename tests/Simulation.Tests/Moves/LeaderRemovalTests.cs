@@ -138,6 +138,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(DisksAndBacklogs))]
     public void No_delay_of_the_disk_and_no_backlog_of_the_link_costs_the_quorum(int syncMs, bool isOnce, int largePuts, ulong asked)
     {

@@ -4,6 +4,7 @@ namespace WebEtcd.Simulation.Tests.Moves;
 
 /// <summary>Searches random worlds for harm that automatic leader moves do.</summary>
 [Trait(Needs.Trait, Needs.Time)]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class MoveTests(ITestOutputHelper output)
 {
     private const string SeedVariable = "WEBETCD_SIM_SEEDS";
@@ -28,7 +29,6 @@ public sealed class MoveTests(ITestOutputHelper output)
 
     /// <summary>No leader knows the bandwidth of idle links, so some new worlds will always violate an invariant. They only report that.</summary>
     [Fact]
-    [Trait(Gate.Trait, Gate.MoreSeeds)]
     public void Moves_do_no_harm_in_the_fixed_worlds()
     {
         List<int> reported = [];

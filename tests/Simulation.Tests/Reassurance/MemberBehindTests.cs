@@ -10,6 +10,7 @@ using WebEtcd.Testing.Disk;
 namespace WebEtcd.Simulation.Tests.Reassurance;
 
 /// <summary>A member gets heartbeats and answers calls, but no entries reach it.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class MemberBehindTests
 {
     private readonly LostEntries _link = new();

@@ -75,6 +75,7 @@ public sealed class HangingDiskTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_lead_is_counted_in_memory_and_ends_at_half_of_its_share()
     {
         MemoryShare share = _follower.Runtime.Memory.Peers;

@@ -21,6 +21,7 @@ public sealed class SlowLeaderTests
     private const long PatienceUs = 75 * WorldSettings.Second;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(3)]
     [InlineData(5)]
     public void A_slow_disk_soon_leads_no_more_and_leadership_then_stays(int members) =>
@@ -48,6 +49,7 @@ public sealed class SlowLeaderTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_single_slow_sync_causes_no_handover()
     {
         SimulatedWorld world = Begin(members: 3, seed: 1, new Tampering());

@@ -19,6 +19,7 @@ public sealed class CrashTests
     public static TheoryData<int> FaultSeedData => [.. Seeds.Of(FaultSeeds)];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(CrashSeedData))]
     public Task Acknowledged_writes_survive_the_loss_of_power(int seed) => Seeds.ReplayableAsync(seed, async () =>
     {
@@ -69,6 +70,7 @@ public sealed class CrashTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(CrashStyle.LoseAll)]
     [InlineData(CrashStyle.Shuffle)]
     public async Task A_first_start_cut_short_at_any_operation_is_no_obstacle_to_the_next(CrashStyle style)

@@ -8,6 +8,7 @@ namespace WebEtcd.Simulation.Tests.SingleNode;
 
 /// <summary>A node whose disk is full refuses requests that need space, serves the others, and recovers by itself when there is space again.</summary>
 [Collection(nameof(RealThreads))]
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class FullDiskTests
 {
     private readonly SortedDictionary<string, string> _acknowledged = new(StringComparer.Ordinal);

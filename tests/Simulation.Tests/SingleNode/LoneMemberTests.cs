@@ -29,6 +29,7 @@ public sealed class LoneMemberTests
     public static TheoryData<int> SeedData => [.. Seeds.Of(24)];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(SeedData))]
     public Task Only_a_node_that_was_never_written_to_gives_way(int seed) =>
         Seeds.ReplayableAsync(seed, async () => Assert.Null(await FindViolationAsync(seed, LoneMember.Read)));

@@ -13,6 +13,7 @@ namespace WebEtcd.StateMachine.Tests.Apply;
 /// A follower applies entries and installs snapshots in turn, while other threads read, watch and compact. Every transaction sets all keys to one new
 /// value, so a reader that finds two values, or a missing key, has seen a state that never existed.
 /// </summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class LiveRestoreConcurrencyTests
 {
     private const int Keys = 30;

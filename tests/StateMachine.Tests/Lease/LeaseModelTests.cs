@@ -9,6 +9,7 @@ namespace WebEtcd.StateMachine.Tests.Lease;
 public sealed class LeaseModelTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Each_lease_ends_between_its_promise_and_its_deadline_in_random_runs()
     {
         for (int seed = 1; seed <= 200; seed++)

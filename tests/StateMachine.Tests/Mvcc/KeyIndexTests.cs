@@ -8,6 +8,7 @@ namespace WebEtcd.StateMachine.Tests.Mvcc;
 public sealed class KeyIndexTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, 300)]
     [InlineData(2, 20_000)]
     [InlineData(3, 60_000)]

@@ -21,6 +21,7 @@ public sealed class ShortcutScanTests
     public static TheoryData<int> Seeds => [.. Enumerable.Range(SeedRange.First, 2)];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Seeds))]
     public void Changes_and_pages_equal_a_plain_scan(int seed)
     {

@@ -6,6 +6,7 @@ using static WebEtcd.StateMachine.Tests.Watch.WatchWorld;
 namespace WebEtcd.StateMachine.Tests.Watch;
 
 /// <summary>Runs the threads of a real member together: apply, the loop that serves lagging watches, sessions, and clients with different speeds.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class WatchConcurrencyTests : IDisposable
 {
     private const int Transactions = 3000;

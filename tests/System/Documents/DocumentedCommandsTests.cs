@@ -84,7 +84,7 @@ public sealed class DocumentedCommandsTests
         ("docs/tutorial.md", "", "TutorialTests, with what they print"),
         ("docs/upgrade.md", "sudo ", "replaces the installed program; UpgradeTests"),
         ("tests/Simulation.Tests/README.md", "WEBETCD_SIM_SEEDS", "takes minutes; the same tests run with other seeds"),
-        ("tests/Simulation.Tests/README.md", "WEBETCD_LONG_RUN=gate", "the part simulation of .ci/run"),
+        ("tests/Simulation.Tests/README.md", "WEBETCD_LONG_RUN=gate", "the part slow-tests of .ci/run"),
     ];
 
     public static TheoryData<string, string> Blocks => [.. s_run.Select(row => (row.Page, row.Start))];

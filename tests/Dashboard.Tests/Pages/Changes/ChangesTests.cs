@@ -138,6 +138,7 @@ public sealed class ChangesTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(".changes", "onpointerenter", "onpointerleave")]
     [InlineData(".page-head button", "onclick", "onclick")]
     public async Task The_pointer_and_Pause_hold_the_rows(string selector, string hold, string release)

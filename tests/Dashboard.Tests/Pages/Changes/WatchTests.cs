@@ -97,6 +97,7 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_paused_list_counts_the_matching_changes()
     {
         IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
@@ -111,6 +112,7 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_list_holds_still_under_the_keyboard_focus_and_says_so()
     {
         IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
@@ -125,6 +127,7 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_list_goes_on_after_a_time_without_a_leader()
     {
         IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");

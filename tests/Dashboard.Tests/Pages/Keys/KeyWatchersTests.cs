@@ -78,6 +78,7 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_deletion_is_followed_until_the_last_watcher_was_sent_it()
     {
         IRenderedComponent<KeysPage> page = Delete();
@@ -98,6 +99,7 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, "Sent to 11 of 12 watchers", "1 ended, and may have missed the change")]
     [InlineData(true, "Sent to 11 of 11 known watchers", Silent)]
     public void A_waiting_watcher_that_vanishes_is_no_success(bool isMemberSilent, string headline, string warning)
@@ -110,6 +112,7 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_change_without_watchers_has_a_line_only_while_a_member_does_not_answer()
     {
         _context.Clients.Watchers = query => new KeyWatchersReport(query.Revision, new WatcherCounts(), []).WithSilentMember();

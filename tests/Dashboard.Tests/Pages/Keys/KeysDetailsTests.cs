@@ -37,6 +37,7 @@ public sealed class KeysDetailsTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task New_keys_wait_while_the_pointer_is_on_the_list()
     {
         SteppingTime time = new();

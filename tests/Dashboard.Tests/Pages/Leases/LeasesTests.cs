@@ -16,6 +16,7 @@ public sealed class LeasesTests : IAsyncDisposable
     private readonly DashboardContext _context = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_click_during_a_reload_is_carried_out_after_it()
     {
         _context.Leases.SecondsLeft[0xaa] = 45;
@@ -76,6 +77,7 @@ public sealed class LeasesTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_empty_list_shows_an_example_until_the_first_lease()
     {
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
@@ -85,6 +87,7 @@ public sealed class LeasesTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Without_the_right_to_list_leases_single_leases_are_shown()
     {
         _context.Leases.ListRefusal = EtcdErrors.PermissionDenied;
@@ -235,6 +238,7 @@ public sealed class LeasesTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Under_the_pointer_rows_keep_their_place_and_get_their_new_times()
     {
         (_context.Leases.SecondsLeft[0xa], _context.Leases.SecondsLeft[0xb], _context.Leases.SecondsLeft[0xc]) = (100, 200, 300);

@@ -31,6 +31,7 @@ public sealed class LogsTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void New_lines_are_followed_until_the_page_is_paused()
     {
         _context.Logs.Write(NodeLogLevel.Info, "one");

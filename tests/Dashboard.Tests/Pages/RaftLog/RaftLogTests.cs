@@ -42,6 +42,7 @@ public sealed class RaftLogTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Following_shows_new_entries_and_counts_skipped_ones()
     {
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");

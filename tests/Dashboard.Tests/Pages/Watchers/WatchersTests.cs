@@ -68,6 +68,7 @@ public sealed class WatchersTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_empty_list_shows_an_example_until_the_first_watch()
     {
         IRenderedComponent<WatchersPage> page = _context.Open<WatchersPage>("/ui/watchers");
@@ -77,6 +78,7 @@ public sealed class WatchersTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_paused_page_does_not_change()
     {
         IRenderedComponent<WatchersPage> page = _context.Open<WatchersPage>("/ui/watchers");

@@ -25,24 +25,18 @@ public sealed partial class EmptyNodeTests
         "Cluster.MemberRemove", "Cluster.MemberUpdate", "Auth.User", "Auth.Role", "Auth.AuthEnable", "Auth.AuthDisable", "PUT limits", "PUT keys",
     ];
 
-    [Fact]
-    public async Task An_empty_node_answers_only_the_listed_calls()
-    {
-        await using EmptyNodeLab lab = await EmptyNodeLab.StartAsync();
-        EmptyKind[] kinds = Enum.GetValues<EmptyKind>();
-        ListeningNode[] nodes = await Task.WhenAll(kinds.Select(kind => lab.StartAsync(kind, "--election-timeout=500")));
-        string before = await lab.DescribeSourceAsync();
-
-        string[][] wrong = await Task.WhenAll(kinds.Zip(nodes, FindWrongAnswersAsync));
-
-        Assert.True(wrong.All(lines => lines is []), string.Join('\n', wrong.SelectMany(lines => lines)));
-        lab.Release();
-        await Task.WhenAll(nodes.Select(WaitForKeyAsync));
-        Assert.Equal(before, await lab.DescribeSourceAsync());
-        Assert.Matches("alarms 0, .* limits 0,", EmptyNodeLab.Describe(nodes[^1].Get<EtcdStateMachine>()));
-    }
+    /// <summary>A node runs only a few of these at a time, so they wait for the request timeout one after the other.</summary>
+    private static readonly string[] BulkRoutes = ["GET export", "POST import", "POST replace", "POST restore", "POST runs/"];
 
     [Fact]
+    public Task An_empty_node_answers_only_the_listed_calls() => CheckAnswersAsync(call => !IsBulkRoute(call));
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public Task An_empty_node_refuses_the_bulk_routes() => CheckAnswersAsync(IsBulkRoute);
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Calls_that_wait_are_checked_against_the_state_that_arrives()
     {
         await using EmptyNodeLab lab = await EmptyNodeLab.StartAsync();
@@ -79,6 +73,7 @@ public sealed partial class EmptyNodeTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_first_scheduled_backup_of_a_standby_follows_its_first_copy()
     {
         await using EmptyNodeLab lab = await EmptyNodeLab.StartAsync();
@@ -95,6 +90,24 @@ public sealed partial class EmptyNodeTests
         Assert.Equal(1, backups.Full.LastSaved!.KeyCount);
         Assert.Equal(0, backups.State!.Continuous!.Gaps);
         Assert.Empty(backups.FindProblems());
+    }
+
+    private static bool IsBulkRoute(NodeCall call) => BulkRoutes.Any(route => call.Name.StartsWith(route, StringComparison.Ordinal));
+
+    private static async Task CheckAnswersAsync(Func<NodeCall, bool> isChosen)
+    {
+        await using EmptyNodeLab lab = await EmptyNodeLab.StartAsync();
+        EmptyKind[] kinds = Enum.GetValues<EmptyKind>();
+        ListeningNode[] nodes = await Task.WhenAll(kinds.Select(kind => lab.StartAsync(kind, "--election-timeout=500")));
+        string before = await lab.DescribeSourceAsync();
+
+        string[][] wrong = await Task.WhenAll(kinds.Zip(nodes, (kind, node) => FindWrongAnswersAsync(kind, node, isChosen)));
+
+        Assert.True(wrong.All(lines => lines is []), string.Join('\n', wrong.SelectMany(lines => lines)));
+        lab.Release();
+        await Task.WhenAll(nodes.Select(WaitForKeyAsync));
+        Assert.Equal(before, await lab.DescribeSourceAsync());
+        Assert.Matches("alarms 0, .* limits 0,", EmptyNodeLab.Describe(nodes[^1].Get<EtcdStateMachine>()));
     }
 
     private static Task WaitForKeyAsync(ListeningNode node) =>
@@ -116,13 +129,17 @@ public sealed partial class EmptyNodeTests
 
     private static bool Names(string open, NodeCall call) => call.Name == open || (call.Way == CallWay.Page && call.Name.Split('.')[0] == open);
 
-    private static async Task<string[]> FindWrongAnswersAsync(EmptyKind kind, ListeningNode node)
+    private static async Task<string[]> FindWrongAnswersAsync(EmptyKind kind, ListeningNode node, Func<NodeCall, bool> isChosen)
     {
         using NodeCalls client = new(node);
         NodeCall[] all = await client.ListAsync();
 
         // Most open services of pages have no caller, and would need samples of their arguments.
-        NodeCall[] calls = [.. all.Where(call => !IsOpen(kind, call) || call.Way != CallWay.Page || CanCallOpenService().IsMatch(call.Name))];
+        NodeCall[] calls =
+        [
+            .. all.Where(isChosen).Where(call => !IsOpen(kind, call) || call.Way != CallWay.Page || CanCallOpenService().IsMatch(call.Name)),
+        ];
+        Assert.NotEmpty(calls);
         string[] answers = await Task.WhenAll(calls.Select(AnswerOfAsync));
         return
         [

@@ -14,6 +14,9 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
 {
     public static TheoryData<Ending> Endings => [.. Enum.GetValues<Ending>()];
 
+    /// <summary>A standby copies no named token, so a revocation has nothing to end there.</summary>
+    public static TheoryData<Ending> StandbyEndings => [.. Enum.GetValues<Ending>().Where(ending => ending != Ending.RevokedNamedToken)];
+
     private AuthCluster Main => clusters.Main;
 
     private AuthCluster Standby => clusters.Standby;
@@ -74,6 +77,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Endings))]
     public async Task An_ending_holds_on_a_member_that_gets_a_snapshot(Ending ending)
     {
@@ -92,7 +96,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     }
 
     [Theory]
-    [MemberData(nameof(Endings))]
+    [MemberData(nameof(StandbyEndings))]
     public async Task An_ending_holds_on_a_standby_that_copies_it(Ending ending)
     {
         (Access access, CallContext login) = await SignInAsync(ending, Standby);
@@ -106,7 +110,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
             Task copied = clusters.CopyUsersAsync();
             await applying.Reached;
             changes["in flight"] = UseAsync(Standby.Leader, login);
-            await (ending == Ending.RevokedNamedToken ? Task.CompletedTask : changes["in flight"].Soon());
+            await changes["in flight"].Soon();
             applying.Dispose();
             await copied;
 
@@ -124,6 +128,20 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
 
         await RequireRefusedAsync(access, changes);
         await Standby.CatchUpAsync();
+        foreach (AuthNode member in Standby.Members)
+        {
+            Assert.Equal(access.Refusal, await UseAsync(member, login));
+        }
+    }
+
+    [Fact]
+    public async Task A_valid_named_token_of_the_source_does_not_work_on_a_standby()
+    {
+        (Access access, CallContext login) = await SignInAsync(Ending.RevokedNamedToken, Main);
+
+        await clusters.CopyUsersAsync();
+        await Standby.CatchUpAsync();
+
         foreach (AuthNode member in Standby.Members)
         {
             Assert.Equal(access.Refusal, await UseAsync(member, login));
@@ -158,6 +176,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(Ending.DeletionAndRecreation, false, false, true)]
     [InlineData(Ending.DeletionAndRecreation, false, true, true)]
     [InlineData(Ending.PasswordChange, false, false, false)]
@@ -231,17 +250,16 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
         Assert.Equal("", (await session.Responses.ReadAsync()).CancelReason);
     });
 
-    /// <summary>Returns a login that works on each member. A standby copies no named token, so there it never works.</summary>
+    /// <summary>Returns a login that works on each member.</summary>
     private async Task<(Access Access, CallContext Login)> SignInAsync(Ending ending, AuthCluster cluster)
     {
         Access access = await Access.CreateAsync(ending, Main.Leader, clusters.Root).Soon();
         await (cluster == Standby ? clusters.CopyUsersAsync() : Task.CompletedTask);
         CallContext login = await access.SignInAsync(cluster.Leader);
         await cluster.CatchUpAsync();
-        EtcdError? expected = cluster == Standby && ending == Ending.RevokedNamedToken ? access.Refusal : null;
         foreach (AuthNode member in cluster.Members)
         {
-            Assert.Equal(expected, await UseAsync(member, login));
+            Assert.Null(await UseAsync(member, login));
         }
 
         return (access, login);

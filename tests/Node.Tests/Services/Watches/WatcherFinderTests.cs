@@ -12,6 +12,7 @@ using FilterType = WebEtcd.Shared.Protos.WatchCreateRequest.Types.FilterType;
 namespace WebEtcd.Node.Tests.Services.Watches;
 
 /// <summary>The tests play the part of the connection: they take responses from a session, and then ask for more.</summary>
+[Trait(Gate.Trait, Gate.Only)]
 public sealed class WatcherFinderTests
 {
     [Fact]

@@ -1,16 +1,19 @@
-using WebEtcd.Testing;
+using Xunit;
 
-namespace WebEtcd.Simulation.Tests;
+namespace WebEtcd.Testing;
 
-/// <summary>The trait of tests that the part <c>simulation</c> of <c>.ci/run</c> runs, and its values.</summary>
-internal static class Gate
+/// <summary>The trait of tests that the part <c>slow-tests</c> of <c>.ci/run</c> runs, and its values.</summary>
+public static class Gate
 {
     public const string Trait = "Gate";
 
-    /// <summary>A slow test of the simulation itself. <c>dotnet test</c> runs it only in a long run, or if a filter selects it.</summary>
+    /// <summary>
+    /// A slow test. <c>dotnet test</c> runs it only in a long run, or if a filter selects it. It must not skip in the gate. A test that
+    /// checks a table for completeness never gets this value, so that a missing row fails before the commit.
+    /// </summary>
     public const string Only = "only";
 
-    /// <summary>A test that runs more seeds in the gate than in <c>dotnet test</c>.</summary>
+    /// <summary>A test that <c>dotnet test</c> runs too, but with fewer seeds than the gate.</summary>
     public const string MoreSeeds = "seeds";
 
     private static readonly bool s_isRunning = Environment.GetEnvironmentVariable(LongRun.Variable) == "gate";
