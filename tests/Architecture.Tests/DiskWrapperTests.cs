@@ -12,9 +12,6 @@ public sealed class DiskWrapperTests
     /// <summary>These use the file system directly, so no layer lies below them.</summary>
     private static readonly string[] Bottoms = [nameof(PhysicalDisk), "PhysicalDiskFile", nameof(BackupFile)];
 
-    /// <summary>Wrappers that are only read, and still rely on the defaults.</summary>
-    private static readonly string[] Incomplete = ["KeptFolderDisk", "NamedCopy"];
-
     [Fact]
     public void Every_wrapper_declares_every_method()
     {
@@ -23,8 +20,7 @@ public sealed class DiskWrapperTests
         Type[] wrappers =
         [
             .. assemblies.SelectMany(assembly => assembly.GetTypes())
-                .Where(type => !type.IsInterface && Contracts.Any(type.IsAssignableTo) && !Bottoms.Contains(type.Name))
-                .Where(type => !Incomplete.Contains(type.Name)),
+                .Where(type => !type.IsInterface && Contracts.Any(type.IsAssignableTo) && !Bottoms.Contains(type.Name)),
         ];
 
         Assert.All(assemblies, assembly => Assert.Contains(wrappers, wrapper => wrapper.Assembly == assembly));

@@ -173,13 +173,45 @@ internal sealed class NamedCopy(IDiskFile copy, string address) : IDiskFile
 
     public long Length => copy.Length;
 
+    public PathMatch CompareWithPath() => PathMatch.Unknown;
+
     public int Read(long offset, Span<byte> buffer) => copy.Read(offset, buffer);
+
+    public bool IsMissingInCache(long offset, int length) => false;
+
+    public bool TryReadUncached(long offset, Span<byte> buffer) => false;
+
+    public bool TryReadMany(ReadOnlySpan<FileRead> reads, Span<byte> buffer) => false;
 
     public void Write(long offset, ReadOnlySpan<byte> data) => copy.Write(offset, data);
 
+    public bool TryWrite(long offset, ReadOnlySpan<byte> data)
+    {
+        Write(offset, data);
+        return true;
+    }
+
+    public bool TryWriteWithReserve(long offset, ReadOnlySpan<byte> data) => TryWrite(offset, data);
+
     public void SetLength(long length) => copy.SetLength(length);
 
+    public void Allocate(long length) => SetLength(length);
+
+    public bool TryFree(long offset, long length) => false;
+
     public void Sync() => copy.Sync();
+
+    public void StartWriting(long offset, long length)
+    {
+    }
+
+    public void WaitForWriting(long offset, long length)
+    {
+    }
+
+    public void DropCache()
+    {
+    }
 
     public void Dispose() => copy.Dispose();
 }

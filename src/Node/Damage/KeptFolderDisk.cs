@@ -14,6 +14,11 @@ internal sealed class KeptFolderDisk(IDisk disk, string member, string folder, b
 
     public IDiskFile OpenToRead(string path) => disk.OpenToRead(Map(path));
 
+    public IDiskFile? TryOpenWithReserve(string path, DiskOpenMode mode, bool holdsWrites = false) => Open(path, mode);
+
+    /// <summary>A path through a handle would not be mapped.</summary>
+    public IDiskDirectory? OpenDirectory(string path) => null;
+
     public bool FileExists(string path) => disk.FileExists(Map(path));
 
     public bool DirectoryExists(string path) => disk.DirectoryExists(Map(path));
