@@ -342,6 +342,24 @@ public sealed class DataDirectoryTests
         }
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void An_identity_that_was_written_only_once_outlives_a_damaged_slot(int slot)
+    {
+        Live();
+        using (NodeStorage first = Open())
+        {
+            first.Remember(DirectoryIdentities.None with { Own = 7 });
+        }
+
+        SimulatedDisk disk = _disk.Restart(1, CrashStyle.LoseAll);
+        disk.FlipBit(Path.Combine(StorageWorld.Root, "member", "META"), ((slot * 4096) + 20) * 8);
+
+        using var storage = NodeStorage.Open(StorageWorld.Options, disk, TimeProvider.System, new NullObserver());
+        Assert.Equal(7ul, storage.Identities.Own);
+    }
+
     [Fact]
     public void The_directory_ids_of_the_largest_number_of_members_are_stored()
     {

@@ -105,7 +105,18 @@ internal sealed class MetaFile : IDisposable
         lock (_gate)
         {
             var record = new IdentityRecord(_identities.Generation + 1, next);
-            WriteSlot(IdentitySlot(record.Generation), record.Encode());
+            if (_identities.Generation == 0)
+            {
+                // Both slots get the first record. If its only copy were damaged, the directory would take a new identity, and be rejected.
+                IdentityRecord first = record;
+                record = first with { Generation = 2 };
+                WriteSlot(IdentitySlot(record.Generation), [.. record.Encode(), .. first.Encode()]);
+            }
+            else
+            {
+                WriteSlot(IdentitySlot(record.Generation), record.Encode());
+            }
+
             Volatile.Write(ref _identities, record);
         }
     }
