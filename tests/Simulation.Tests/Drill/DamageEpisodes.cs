@@ -97,6 +97,12 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
             }
         }
 
+        // Members that stop and resume together may be down just now, or one of them may be about to be replaced.
+        if (!steps.WaitUntil(IsExcused, seconds: 15) && AwaitHealing())
+        {
+            return true;
+        }
+
         RequireReasonToWait();
         return false;
     }
@@ -118,12 +124,16 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
         RequireReasonToWait();
     }
 
+    private bool HasSoundQuorum() =>
+        world.Production.Count(pod => !IsDamaged(pod) && pod.Host.Life is { } life && life.Conf.Voters.Contains(life.MemberId))
+        > (world.Foremost?.Conf.Voters.Count ?? world.Production.Count) / 2;
+
+    private bool IsExcused() => world.Production.Any(IsDamaged) && (damage.Repairs >= RepairRules.MaxRepairsPerDay || !HasSoundQuorum());
+
     private void RequireReasonToWait()
     {
-        int sound = world.Production.Count(pod => !IsDamaged(pod) && pod.Host.Life is { } life && life.Conf.Voters.Contains(life.MemberId));
-        int voters = world.Foremost?.Conf.Voters.Count ?? world.Production.Count;
-        bool isExcused = world.Production.Any(IsDamaged) && (damage.Repairs >= RepairRules.MaxRepairsPerDay || sound <= voters / 2);
-        if (!isExcused)
+        bool hasSoundQuorum = HasSoundQuorum();
+        if (!IsExcused())
         {
             DrillChecks.Fail("the cluster does not heal");
         }
@@ -135,12 +145,12 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
             DrillChecks.Fail($"{FindSilent()!.Name} is damaged, and nothing says why it is not replaced");
         }
 
-        if (sound > voters / 2 && world.Leader is null)
+        if (hasSoundQuorum && world.Leader is null)
         {
             DrillChecks.Fail("the sound members have a quorum, and do not serve");
         }
 
-        world.Checks.Count(sound <= voters / 2 ? "clusters that wait without a sound quorum" : "clusters that wait after two repairs");
+        world.Checks.Count(hasSoundQuorum ? "clusters that wait after two repairs" : "clusters that wait without a sound quorum");
     }
 
     /// <summary>A member that resumes for the sake of a quorum has forgotten its damage, until its first pass finds that again.</summary>

@@ -200,6 +200,13 @@ internal sealed class LazyOperator(
                 world.Trace.Add(ReferenceEquals(step, skipped) ? "skips" : "takes a step", 0, text: step.ToString());
                 if (!ReferenceEquals(step, skipped))
                 {
+                    if (step is { Kind: StepKind.Restore, Members.Count: > 0 })
+                    {
+                        // The drill restores all pods, also a learner that has joined too recently for the plan to know it.
+                        IEnumerable<Pod> known = option.Steps.SelectMany(other => other.Members).Select(Find);
+                        world.Production.Except(known).Where(HasData).ToList().ForEach(SetAside);
+                    }
+
                     Take(step, [.. step.Members.Select(Find).Distinct()], option.Kept.RestoreArguments);
                     continue;
                 }
