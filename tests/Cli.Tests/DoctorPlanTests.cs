@@ -92,7 +92,7 @@ public sealed class DoctorPlanTests
         Assert.Equal(StepKind.CheckBackup, (await member.PlanAsync()).Options[0].Steps[0].Kind);
         RecoveryPlan again = await member.PlanAsync(new CopyListing([], []) { Faults = [new BackupFault("chain", 50, "It is damaged.")] });
         Assert.Equal(Remedy.Force, Assert.Single(again.Options).Remedy);
-        RecoveryPlan withoutKey = await member.PlanAsync(new CopyListing([], []) { Faults = [new("chain", 50, "No key.") { IsKeyMismatch = true }] });
+        RecoveryPlan withoutKey = await member.PlanAsync(new CopyListing([], []) { Faults = [new("chain", 50, "No key.") { IsInconclusive = true }] });
         Assert.Equal(Remedy.Restore, withoutKey.Options[0].Remedy);
     }
 

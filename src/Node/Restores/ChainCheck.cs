@@ -132,7 +132,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 
         if (place.UnusableNotes.Count > 0)
         {
-            lines.Add("backup notes, without which a restore also works");
+            lines.Add("backup notes");
             lines.AddRange(Name("left out", place.UnusableNotes.Where(static note => note.Kind != Verdict.NotRead)));
             lines.AddRange(Name("not read", place.UnusableNotes.Where(static note => note.Kind == Verdict.NotRead)));
         }
@@ -145,7 +145,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 
     /// <summary>A rule of a bucket may archive old notes, which is no failure.</summary>
     private string? FindFailureOfNotes(PlaceListing place) =>
-        place.UnusableNotes.Any(static note => note is { Kind: Verdict.NotRead, IsRefused: false }) ? "a backup note could not be read; try again"
+        place.UnusableNotes.Any(static note => note.HasFailed) ? "a backup note could not be read; try again"
         : Scope == CheckScope.All && place.UnusableNotes.Any(static note => note.Kind == Verdict.Damaged) ? "a backup note is damaged"
         : null;
 
@@ -157,11 +157,13 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         return (latest.Outcome, route?.Kind) switch
         {
             (LatestOutcome.Unclear, _) => "needs --chain, since several clusters have saved changes here",
+            (LatestOutcome.UnreadNote, _) => "needs --chain for now, since a backup note could not be read; try again",
             (LatestOutcome.Incomplete, _) => "fails, since a file is missing",
             (LatestOutcome.Forked, _) => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",
             _ when IsKeyRefused(chain) => $"fails, since {ExplainRefusedKey(chain)}",
-            (_, RouteKind.Unread) => "fails for now, since a file could not be read; try again",
-            (_, RouteKind.Blocked) => "fails, since a file cannot be used",
+            (_, RouteKind.Unread) when route.Obstacles.All(static obstacle => obstacle.Kind == Verdict.NotRead) =>
+                "fails for now, since a file could not be read; try again",
+            (_, RouteKind.Unread or RouteKind.Blocked) => "fails, since a file cannot be used",
             (_, RouteKind.Detour) when isChecked => $"reaches chain {chain.Name} at {chain.End} with other files, since a file cannot be used",
             (_, RouteKind.Detour) => "needs other files, which were not all checked, since a file cannot be used",
             _ => isChecked ? null : $"takes chain {chain.Name}, whose files were not all checked",

@@ -16,6 +16,9 @@ internal enum LatestOutcome
     /// <summary>Another chain may have what the user wants: another cluster, a clone, a test copy or another restore has used the place.</summary>
     Unclear,
 
+    /// <summary>The newest chain looks like the successor of the others, but a note that was not read may show that it is only a copy.</summary>
+    UnreadNote,
+
     /// <summary>The newest chain belongs to a restored cluster that still waits for this member, which must get the state of the others.</summary>
     RestoreUnderWay,
 
@@ -93,6 +96,7 @@ internal class RestoreRules
             _ when verdict.Rivals.Count > 0 => LatestOutcome.Unclear,
             _ when verdict.Fork is not null => LatestOutcome.Forked,
             [_] => LatestOutcome.OnlyChain,
+            _ when place.UnusableNotes.Any(static note => note.HasFailed) => LatestOutcome.UnreadNote,
             _ => LatestOutcome.Successor,
         };
         return new LatestChoice(outcome, newest);

@@ -128,6 +128,10 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 throw new IOException(
                     "Several clusters have saved changes in this backup location, and the newest may be the wrong one. "
                         + $"Choose one with --chain:\n{list}{choices}");
+            case LatestOutcome.UnreadNote:
+                throw new IOException(
+                    $"{RouteText.Explain(content.UnusableNotes.First(static note => note.HasFailed))} Without that note, it is not known "
+                        + $"which chain is the latest. To restore without it, choose a chain with --chain:\n{list}");
             case LatestOutcome.RestoreUnderWay:
                 throw new IOException(
                     "The other members have already been restored, and are waiting for this one. "

@@ -80,7 +80,7 @@ public sealed class CopySurvey(ICopyReader reader)
         CopyListing[] first = [.. replies.Select(reply => reply.Listing), .. files];
 
         // The check of a named place has no time limit, so its result replaces what a member could only list.
-        HashSet<string> faulty = [.. files.SelectMany(listing => listing.Faults).Where(fault => !fault.IsKeyMismatch).Select(fault => fault.Backup)];
+        HashSet<string> faulty = [.. files.SelectMany(listing => listing.Faults).Where(fault => !fault.IsInconclusive).Select(fault => fault.Backup)];
         DataCopy[] copies =
         [
             .. first.SelectMany(listing => listing.Copies)

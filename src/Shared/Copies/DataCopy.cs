@@ -72,8 +72,8 @@ public sealed record CopyListing(IReadOnlyList<DataCopy> Copies, IReadOnlyList<s
 /// <param name="Text">Whole sentences.</param>
 public sealed record BackupFault(string Backup, long Revision, string Text)
 {
-    /// <summary>Whether the reader has a key and the backup none, or the reverse. That says nothing about its files.</summary>
-    public bool IsKeyMismatch { get; init; }
+    /// <summary>Whether the fault says nothing about the files: one was not read, or only one of the reader and the backup has a key.</summary>
+    public bool IsInconclusive { get; init; }
 
     public bool IsOfPlace => Backup.Length == 0;
 

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Shared.Protos.Backups;
@@ -46,6 +47,19 @@ public sealed class LatestChainTests : IDisposable
         await AddAsync(Lost, [1, 60]);
         await AddAsync(Second, [1, end], Later, hasBackup: false);
         Assert.Equal(expected, await ChooseAsync());
+    }
+
+    [Theory]
+    [InlineData(false, "UnreadNote a")]
+    [InlineData(true, "Successor a")]
+    public async Task A_note_that_was_not_read_forbids_a_choice_between_chains_unless_it_is_archived(bool isRefused, string expected)
+    {
+        var note = new FileVerdict(Verdict.NotRead, "note.json") { IsRefused = isRefused };
+        await AddAsync(Lost, [1, 60]);
+        Assert.Equal("OnlyChain a", await ChooseAsync(note: note));
+
+        await AddAsync(Second, [1, 1], Later);
+        Assert.Equal(expected, await ChooseAsync(note: note));
     }
 
     [Theory]
@@ -229,9 +243,12 @@ public sealed class LatestChainTests : IDisposable
         _chains.Add(new BackupChain(files, hasBackup ? [backup] : new HashSet<string>()));
     }
 
-    private async Task<string> ChooseAsync(Founders? founders = null)
+    private async Task<string> ChooseAsync(Founders? founders = null, FileVerdict? note = null)
     {
-        var place = new PlaceListing(_chains, [.. Founding.Group(_notes).Select(founding => SavedCluster.Of(founding, []))], []);
+        var place = new PlaceListing(_chains, [.. Founding.Group(_notes).Select(founding => SavedCluster.Of(founding, []))], [])
+        {
+            UnusableNotes = note is null ? [] : [note],
+        };
         ChainVerdict verdict = await place.CompareAsync(new DirectoryPlace(_root.FullName), key: null, _chains, Cancellation);
         LatestChoice choice = new RestoreRules().ChooseLatest(place, verdict, founders ?? First);
         return $"{choice.Outcome} {choice.Chain.Id:x}";

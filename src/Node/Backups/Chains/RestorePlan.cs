@@ -8,9 +8,6 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
     /// <summary>Changes of leases and users are restored up to this index of the old log.</summary>
     public ulong MaxIndex { get; init; } = ulong.MaxValue;
 
-    /// <summary>The files must reach this index of the log, also if they have no wanted revision there.</summary>
-    public ulong LastIndex { get; init; }
-
     /// <summary>The base, and then the pieces.</summary>
     public IEnumerable<ChainFile> Files => Pieces.Prepend(Base);
 
@@ -33,6 +30,7 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
         return Of(period, revision, timeMs, last.To.Index);
     }
 
+    /// <param name="lastIndex">Pieces up to this index of the log are read, also if they have no wanted revision.</param>
     public static RestorePlan Of(CoveredPeriod period, long revision, long timeMs, ulong lastIndex, ulong maxIndex = ulong.MaxValue)
     {
         // A base at the revision itself may contain later changes of leases and users, or a later compaction.
@@ -50,18 +48,17 @@ internal sealed record RestorePlan(ChainFile Base, IReadOnlyList<ChainFile> Piec
             }
         }
 
-        return new RestorePlan(start, pieces, revision, timeMs) { MaxIndex = maxIndex, LastIndex = lastIndex };
+        return new RestorePlan(start, pieces, revision, timeMs) { MaxIndex = maxIndex };
     }
 
     /// <summary>A plan that reaches the same state without these files; null if the chain has none.</summary>
     public RestorePlan? Without(BackupChain chain, Predicate<ChainFile> isUnusable)
     {
-        // A shorter piece may replace the last one. A period that ends before that piece could be of another timeline.
-        ulong endIndex = Math.Min(MaxIndex, End.Index);
-        ulong neededIndex = Math.Min(endIndex, Math.Max(LastIndex, LastFile.From.Index + 1));
+        // Files that end before the last piece does may have the wanted revision too, but could be of another timeline.
+        ulong lastIndex = Math.Min(MaxIndex, End.Index);
         CoveredPeriod? period = chain.PeriodsWithout(isUnusable)
             .Where(other => other.Start.Revision <= Revision && other.End.Revision >= Revision)
-            .LastOrDefault(other => other.Start.Index <= endIndex && other.End.Index >= neededIndex);
-        return period is null ? null : Of(period, Revision, TimeMs, Math.Min(LastIndex, endIndex), MaxIndex);
+            .LastOrDefault(other => other.Start.Index <= lastIndex && other.End.Index >= lastIndex);
+        return period is null ? null : Of(period, Revision, TimeMs, lastIndex, MaxIndex);
     }
 }

@@ -63,7 +63,10 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags, bool has
         string extent = standing.End is { } end ? $"can be restored only up to revision {end.Revision}" : "cannot be restored";
         string text = $"The {NameOf(chain)} has changes up to revision {chain.End.Revision}"
             + (standing.Route is { Kind: RouteKind.Unread } route ? $". {RouteText.Explain(route, chain.End.Revision)}" : $", but {extent}: {reason}");
-        return new BackupFault(NameOf(chain), chain.End.Revision, text) { IsKeyMismatch = standing.IsKeyMismatch };
+        return new BackupFault(NameOf(chain), chain.End.Revision, text)
+        {
+            IsInconclusive = standing.IsKeyMismatch || standing.Route is { Kind: RouteKind.Unread },
+        };
     }
 
     public BackupFault FaultOf(BackupStanding backup)
@@ -78,7 +81,10 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags, bool has
             _ when !backup.IsNewest => $"Further full backups in {Place.Address} cannot be restored either.",
             _ => $"{subject}, but cannot be restored: {(verdict.IsKeyMismatch ? KeyMismatch : verdict.Problem)}",
         };
-        return new BackupFault(AddressOf(backup), backup.Note.Revision, text) { IsKeyMismatch = verdict.IsKeyMismatch };
+        return new BackupFault(AddressOf(backup), backup.Note.Revision, text)
+        {
+            IsInconclusive = verdict.IsKeyMismatch || verdict.Kind == Verdict.NotRead,
+        };
     }
 
     public BackupFault NothingCompared(bool hasBackups) => BackupFault.OfPlace(

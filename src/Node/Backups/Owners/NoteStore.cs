@@ -31,7 +31,9 @@ internal sealed class NoteStore(IBackupPlace place)
     {
         // Notes stay for long, so a rule of the bucket may archive them. That must not stop backups.
         NoteListing listing = await ReadAllAsync(await _files.ListAsync(cancellation), maxUnread: 1, cancellation);
-        return listing.Unusable.FirstOrDefault(HasFailed) is { } verdict ? throw new UnusableFileException(file: null, verdict) : listing.Notes;
+        return listing.Unusable.FirstOrDefault(verdict => verdict.HasFailed) is { } failed
+            ? throw new UnusableFileException(file: null, failed)
+            : listing.Notes;
     }
 
     /// <summary>Returns the notes that can be read, and the verdicts on the others. No error of the place is thrown.</summary>
@@ -82,9 +84,7 @@ internal sealed class NoteStore(IBackupPlace place)
     public Task DeleteAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
         names.Count == 0 ? Task.CompletedTask : _files.DeleteAllAsync(names, cancellation);
 
-    private static bool IsNote(StoredFile file) => file.Name.EndsWith(Suffix, StringComparison.Ordinal) && file.Bytes is > 0 and <= MaxBytes;
-
-    private static bool HasFailed(FileVerdict verdict) => verdict is { Kind: Verdict.NotRead, IsRefused: false };
+    private static bool IsNote(StoredFile file) => file.Name.EndsWith(Suffix, StringComparison.Ordinal);
 
     /// <param name="maxUnread">After so many failed reads, the remaining notes are left out.</param>
     private async Task<NoteListing> ReadAllAsync(IReadOnlyList<StoredFile> listed, int maxUnread, CancellationToken cancellation)
@@ -92,7 +92,7 @@ internal sealed class NoteStore(IBackupPlace place)
         StoredFile[] files = [.. listed.Where(IsNote).OrderBy(file => file.Name, StringComparer.Ordinal)];
         List<StoredNote> notes = [];
         List<FileVerdict> unusable = [];
-        foreach (StoredFile file in files.TakeWhile(_ => unusable.Count(HasFailed) < maxUnread))
+        foreach (StoredFile file in files.TakeWhile(_ => unusable.Count(verdict => verdict.HasFailed) < maxUnread))
         {
             ReadNote read = _known.GetValueOrDefault(file) ?? await ReadAsync(file, cancellation);
             if (read.Verdict.IsLasting)
@@ -132,6 +132,12 @@ internal sealed class NoteStore(IBackupPlace place)
     private async Task<ReadNote> ReadAsync(StoredFile file, CancellationToken cancellation)
     {
         string address = _files.AddressOf(file.Name);
+        string damage = $"{address} is damaged: it is not a backup note.";
+        if (file.Bytes is 0 or > MaxBytes)
+        {
+            return new ReadNote(Note: null, new FileVerdict(Verdict.Damaged, address, damage));
+        }
+
         try
         {
             return new ReadNote(await _reader.ReadAsync(_files, file.Name, ParseAsync, cancellation), new FileVerdict(Verdict.Intact, address));
@@ -151,7 +157,7 @@ internal sealed class NoteStore(IBackupPlace place)
             }
             catch (JsonException error)
             {
-                throw new WrongContentException($"{address} is damaged: it is not a backup note.", error);
+                throw new WrongContentException(damage, error);
             }
         }
     }

@@ -14,12 +14,15 @@ internal sealed class SavedCopies
     private readonly BackupKey? _key;
     private readonly FileCheck _files;
     private readonly List<string> _problems = [];
+    private readonly List<BackupFault> _unreadNotes = [];
 
     /// <summary>Reads the marks of offered states, and reports errors.</summary>
     private readonly MarkReader _marks;
 
     /// <summary>Reads the marks of chains that may turn out to be replaced, whose errors are not worth a report.</summary>
     private readonly MarkReader _quietMarks;
+
+    private bool _hasGoneBackup;
 
     private SavedCopies(IBackupPlace place, BackupKey? key)
     {
@@ -51,7 +54,7 @@ internal sealed class SavedCopies
             Scope scope = await reader.ListAsync(cancellation) with { CheckDeadline = deadline.Token };
             CopyListing found = await reader.DescribeAsync(scope, revisions, text, cancellation);
             cancellation.ThrowIfCancellationRequested();
-            if (!reader._files.Verdicts.HasGoneFiles || listing == FileCheck.MaxListings)
+            if (!(reader._files.Verdicts.HasGoneFiles || reader._hasGoneBackup) || listing == FileCheck.MaxListings)
             {
                 return found;
             }
@@ -85,11 +88,16 @@ internal sealed class SavedCopies
     private async Task<Scope> ListAsync(CancellationToken cancellation)
     {
         _problems.Clear();
+        _unreadNotes.Clear();
+        _hasGoneBackup = false;
         StampedChains listing = await _store.ListAsync(cancellation);
         _files.OnListed(listing.Stamps);
         IReadOnlyList<StoredFile> files = await _store.Place.ListAsync(cancellation);
         (IReadOnlyList<StoredNote> notes, IReadOnlyList<FileVerdict> unusable) = await new NoteStore(_store.Place).ListReadableAsync(cancellation);
-        _problems.AddRange(unusable.Select(RouteText.Explain));
+        _problems.AddRange(unusable.Where(note => !note.HasFailed).Select(note => note.Problem));
+
+        // Such a note may name a newer backup, or show that a restored cluster is only a copy.
+        _unreadNotes.AddRange(unusable.Where(note => note.HasFailed).Select(note => BackupFault.OfPlace(RouteText.Explain(note))));
         var lineage = new Lineage(notes.Select(stored => stored.Note));
         return new Scope(listing.Chains, lineage, notes, [.. files.Select(file => file.Name).Where(BackupName.IsBackup)]);
     }
@@ -120,6 +128,7 @@ internal sealed class SavedCopies
         [
             .. chains.Select(text.FaultOf).OfType<BackupFault>(),
             .. backups.Where(backup => backup.Problem is not null).Select(text.FaultOf),
+            .. _unreadNotes,
         ];
         if (copies.Count + faults.Count == 0)
         {
@@ -238,6 +247,7 @@ internal sealed class SavedCopies
         {
             deadline.ThrowIfCancellationRequested();
             FileVerdict verdict = await _files.Reader.JudgeBackupAsync(name, start, deadline);
+            _hasGoneBackup |= verdict.Kind == Verdict.Gone;
             return verdict.Kind == Verdict.Intact ? backup : backup with { Problem = verdict };
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested)

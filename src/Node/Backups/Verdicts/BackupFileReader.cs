@@ -5,6 +5,7 @@ using Google.Protobuf;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.Shared.Protos.Origins;
+using WebEtcd.Storage;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
 
@@ -92,21 +93,9 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
         var subject = new Subject(store.Place.AddressOf(start.Backup!), start);
         var check = new HashCheck(subject.Address) { Expected = header.BackupSha256, SkipsContent = skipsHashCheck };
         var backup = new StoredBackup(subject.Address, key) { CheckCopy = checkCopy };
-        if (store.Place is DirectoryPlace && key is null)
-        {
-            return await ReadAsync(subject, store.Place, start.Backup!, OpenInPlaceAsync, cancellation);
-        }
-
-        IDiskFile copy = await backup.CopyAsync(ReadBackupAsync(subject, start.Backup!, check, cancellation), scratch);
-        try
-        {
-            await check.VerifyAsync(copy, cancellation);
-            return copy;
-        }
-        catch (WrongContentException error)
-        {
-            throw new IOException($"The temporary copy of {subject.Address} differs from what was read. Check the local disk.", error);
-        }
+        return store.Place is DirectoryPlace && key is null
+            ? await ReadAsync(subject, store.Place, start.Backup!, OpenInPlaceAsync, cancellation)
+            : await CheckedCopy.WriteAsync(backup, ReadBackupAsync(subject, start.Backup!, check, cancellation), scratch);
 
         async Task<IDiskFile> OpenInPlaceAsync(Stream stored)
         {
@@ -188,11 +177,13 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
                         yield break;
                     }
                 }
-                catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+                catch (Exception error) when (error is IOException or UnauthorizedAccessException or StorageException)
                 {
+                    // A backup that is read in place is opened a second time, and that wraps the error of the file system.
                     cancellation.ThrowIfCancellationRequested();
-                    FileVerdict verdict = Judge(subject, error, hasOpened: deliveredCount > 0);
-                    if (verdict is { Kind: Verdict.NotRead, IsRefused: false } && attemptsLeft > 0)
+                    Exception cause = (error as StorageException)?.InnerException ?? error;
+                    FileVerdict verdict = Judge(subject, cause, hasOpened: deliveredCount > 0);
+                    if (verdict.HasFailed && attemptsLeft > 0)
                     {
                         break;
                     }

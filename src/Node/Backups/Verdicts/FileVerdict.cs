@@ -36,6 +36,9 @@ internal sealed record FileVerdict(Verdict Kind, string Address, string Problem 
     /// <summary>Whether the verdict holds for as long as the file keeps its size and date.</summary>
     public bool IsLasting => Kind is not (Verdict.Gone or Verdict.NotRead);
 
+    /// <summary>Whether the file was not read, and a later read may work without any change.</summary>
+    public bool HasFailed => Kind == Verdict.NotRead && !IsRefused;
+
     public static FileVerdict OfUnread(string address, Exception error)
     {
         // The errors of a bucket begin with the address.

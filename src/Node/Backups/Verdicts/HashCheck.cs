@@ -16,6 +16,17 @@ internal sealed class HashCheck(string address)
     /// <summary>Whether only <see cref="Expected"/> is compared, and not the content.</summary>
     public bool SkipsContent { get; init; }
 
+    /// <summary>Reads a file from an offset to its end. Each part is valid until the next part is requested.</summary>
+    public static IEnumerable<ReadOnlyMemory<byte>> PartsOf(IDiskFile file, long offset)
+    {
+        byte[] buffer = new byte[BackupCipher.ChunkBytes];
+        while (file.Read(offset, buffer) is > 0 and int read)
+        {
+            offset += read;
+            yield return buffer.AsMemory(0, read);
+        }
+    }
+
     /// <summary>Returns the parts of a backup, and throws after the last one.</summary>
     /// <param name="content">No part is larger than <see cref="BackupCipher.ChunkBytes"/>.</param>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> PassAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> content)
@@ -50,23 +61,13 @@ internal sealed class HashCheck(string address)
     {
         try
         {
-            await PassAsync(PartsOf(file).ToAsyncEnumerable()).CountAsync(cancellation);
+            long offset = SkipsContent ? Math.Max(0, file.Length - HashBytes) : 0;
+            await PassAsync(PartsOf(file, offset).ToAsyncEnumerable()).CountAsync(cancellation);
         }
         catch
         {
             file.Dispose();
             throw;
-        }
-    }
-
-    private IEnumerable<ReadOnlyMemory<byte>> PartsOf(IDiskFile file)
-    {
-        byte[] buffer = new byte[BackupCipher.ChunkBytes];
-        long offset = SkipsContent ? Math.Max(0, file.Length - HashBytes) : 0;
-        while (file.Read(offset, buffer) is > 0 and int read)
-        {
-            offset += read;
-            yield return buffer.AsMemory(0, read);
         }
     }
 }

@@ -109,15 +109,16 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
     }
 
     [Fact]
-    public async Task A_restore_of_a_revision_takes_the_small_pieces_beside_a_damaged_merged_one()
+    public async Task A_restore_takes_the_small_pieces_beside_a_damaged_merged_one_only_if_they_reach_its_end()
     {
         ChainCopy copy = chains.Copy(isEncrypted: false);
         ChainFile last = copy.PieceOf(4);
         await File.WriteAllTextAsync(copy.PathOf(last with { From = copy.PieceOf(3).From }), "damaged", Cancellation);
+        Assert.Equal("ab", (await copy.RestoreAsync("3")).Keys);
+
         File.Delete(copy.PathOf(last));
 
-        Assert.Equal("ab", (await copy.RestoreAsync("3")).Keys);
-        Assert.Contains("--at 3@", (await copy.RestoreAsync("4")).Refusal, StringComparison.Ordinal);
+        Assert.Contains("--at 3@", (await copy.RestoreAsync("3")).Refusal, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -152,6 +153,30 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
         copy.Intercept((address, content) => address == last ? FaultyPlace.Break(content) : content);
 
         Assert.Contains("can be restored only up to revision 2", Assert.Single((await copy.DoctorAsync()).Faults).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_list_does_not_promise_the_end_of_a_chain_whose_unread_file_comes_before_a_damaged_one()
+    {
+        ChainCopy copy = chains.Copy(isEncrypted: false);
+        await File.WriteAllTextAsync(copy.PathOf(copy.PieceOf(4)), "damaged", Cancellation);
+        string unread = copy.PathOf(copy.PieceOf(3));
+        copy.Intercept((address, content) => address == unread ? FaultyPlace.Break(content) : content);
+
+        Assert.StartsWith("--at latest: fails, since", (await copy.ListAsync(CheckScope.Latest)).Text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(FileCheck.MaxListings - 1, 2)]
+    [InlineData(FileCheck.MaxListings, 1)]
+    public async Task Doctor_lists_again_before_it_gives_up_a_full_backup(int misses, long revision)
+    {
+        ChainCopy copy = chains.Copy(isEncrypted: false);
+        string newer = copy.BackupOf(2);
+        Directory.Delete(Path.Combine(copy.Directory, ChainStore.Folder), recursive: true);
+        copy.Intercept((address, content) => address == newer && misses-- > 0 ? FaultyPlace.Fail(content, new FileNotFoundException()) : content);
+
+        Assert.Equal(revision, Assert.Single((await copy.DoctorAsync()).Copies).Summary.Revision);
     }
 
     [Fact]

@@ -31,6 +31,7 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
         Gone,
         Refused,
         Failing,
+        Locked,
         Breaking,
         BreakingOnce,
     }
@@ -44,7 +45,10 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
         ChainCopy copy = chains.Copy(isEncrypted);
         string path = Prepare(copy, target);
         await ApplyAsync(copy, path, fault);
-        bool isUnread = fault is Fault.Refused or Fault.Failing or Fault.Breaking;
+
+        // A lock is the only read error that also reaches a backup which is read in place.
+        await using FileStream? owner = fault == Fault.Locked ? new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.None) : null;
+        bool isUnread = fault is Fault.Refused or Fault.Failing or Fault.Locked or Fault.Breaking;
         bool isFatal = fault != Fault.BreakingOnce && target is (Target.OnlyBackup or Target.OnlyBase or Target.Piece or Target.LastPiece);
 
         (string? keys, string refusal) = await copy.RestoreAsync();
@@ -56,10 +60,10 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
         Assert.Equal(isFatal, latest.Text.StartsWith("--at latest: fails", StringComparison.Ordinal));
         Assert.Equal(isFatal, all.Text.StartsWith("--at latest: fails", StringComparison.Ordinal));
         Assert.Equal(isFatal, !doctor.Copies.Any(offer => offer.Summary.Revision == 4));
-        Assert.Equal(isFatal, doctor.Faults.Count > 0);
+        Assert.Equal(isFatal || (target == Target.Note && isUnread && fault != Fault.Refused), doctor.Faults.Count > 0);
 
-        // An empty note is not listed, a note that is gone was replaced, and a refused one may be archived.
-        bool isNoticed = fault != Fault.BreakingOnce && (target != Target.Note || fault is not (Fault.Empty or Fault.Gone or Fault.Refused));
+        // A note that is gone was replaced, and a refused one may be archived.
+        bool isNoticed = fault != Fault.BreakingOnce && (target != Target.Note || fault is not (Fault.Gone or Fault.Refused));
         Assert.Equal(isNoticed, all.Failure is not null);
         Assert.Equal(isNoticed && target != Target.OldBackup && (target != Target.Note || isUnread), latest.Failure is not null);
         Assert.True(!isNoticed || all.Text.Contains(path, StringComparison.Ordinal), all.Text);
@@ -81,6 +85,7 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
         Assert.Contains(path, doctor.Faults[0].Text, StringComparison.Ordinal);
         Assert.Equal(isUnread, AdviceToRepeat().IsMatch(refusal));
         Assert.Equal(isUnread, AdviceToRepeat().IsMatch(doctor.Faults[0].Text));
+        Assert.Equal(isUnread, doctor.Faults[0].IsInconclusive);
         Match last = LastState().Match(refusal);
         Assert.Equal(keys is not null, last.Success);
         if (last.Success)
@@ -135,6 +140,11 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
         if (damaged is not null)
         {
             await File.WriteAllBytesAsync(path, damaged, TestContext.Current.CancellationToken);
+            return;
+        }
+
+        if (fault == Fault.Locked)
+        {
             return;
         }
 
