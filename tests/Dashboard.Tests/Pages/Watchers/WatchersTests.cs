@@ -71,7 +71,8 @@ public sealed class WatchersTests : IAsyncDisposable
     public void An_empty_list_shows_an_example_until_the_first_watch()
     {
         IRenderedComponent<WatchersPage> page = _context.Open<WatchersPage>("/ui/watchers");
-        Assert.Contains("etcdctl --endpoints=http://localhost:80 watch --prefix /", page.Markup, StringComparison.Ordinal);
+        Assert.Contains("etcdctl --endpoints=http://localhost:80 watch --prefix ''", page.Markup, StringComparison.Ordinal);
+        Assert.Contains("/api/v1/watch/?prefix", page.Markup, StringComparison.Ordinal);
         _context.Clients.Watches.Add(FakeClientInspector.Watch(1, 0, "k", "", WatchProgress.Synced, DateTimeOffset.UtcNow));
         page.WaitForAssertion(() => Assert.Single(page.FindAll("[aria-label='Open watches'] tbody tr")), DashboardContext.Patience);
     }

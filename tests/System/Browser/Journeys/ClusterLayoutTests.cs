@@ -45,6 +45,29 @@ public sealed class ClusterLayoutTests(ChromiumFixture chromium)
         }
     }
 
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(3, true)]
+    [InlineData(5, false)]
+    public async Task The_list_of_elections_has_room_for_three_whole_rows_and_scrolls(int members, bool playground)
+    {
+        const string WholeRows = """
+            list => [...list.querySelectorAll("li")].filter(row => row.getBoundingClientRect().bottom <= list.getBoundingClientRect().bottom + 1).length
+            """;
+        await using DemoNode node = await DemoNode.StartAsync(members: members, playground: playground);
+        DemoElections.Many(node);
+        await using Window window = await chromium.OpenAsync(node.Address, 1366, 768);
+        await window.ShowAsync("/ui/cluster");
+        ILocator list = window.Page.Locator(".episodes");
+
+        // The note of a real election often takes two lines.
+        await window.Page.Locator(".episodes__note").EvaluateAllAsync<string[]>("notes => notes.map(note => note.style.minHeight = '2lh')");
+        await Expect(list.Locator("li").Nth(2)).ToBeInViewportAsync(new() { Ratio = 0.99f });
+        Assert.InRange(await list.EvaluateAsync<int>(WholeRows), 3, await list.Locator("li").CountAsync() - 1);
+        await list.EvaluateAsync("list => list.scrollTop = list.scrollHeight");
+        Assert.Equal(await list.Locator("li").CountAsync(), await list.EvaluateAsync<int>(WholeRows));
+    }
+
     [Fact]
     public async Task The_snapshot_lesson_has_separate_axis_labels_and_equal_segments()
     {

@@ -88,6 +88,25 @@ public sealed class KeysLayoutTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task Size_gives_its_room_to_the_values_below_1600_px_and_Sort_stays_beside_Name()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("a", "1");
+        await using Window window = await chromium.OpenAsync(node.Address, 1600, 768);
+        IPage page = window.Page;
+        await window.ShowAsync("/ui/keys");
+        await Expect(page.Locator("th.keytable__size")).ToBeVisibleAsync();
+        int[] wide = await page.EvaluateAsync<int[]>(Measure);
+
+        await page.SetViewportSizeAsync(1599, 768);
+        await Expect(page.Locator("th.keytable__size")).ToBeHiddenAsync();
+        int[] narrow = await page.EvaluateAsync<int[]>(Measure);
+        Assert.InRange(wide[0] - narrow[0], 0, 1);
+        Assert.InRange(narrow[1] - wide[1], 80, 90);
+        Assert.InRange(await page.Locator(".keytable__orders").EvaluateAsync<int>("sort => sort.offsetLeft + sort.offsetWidth"), 0, narrow[0] / 2);
+    }
+
+    [Fact]
     public async Task A_phone_sorts_by_a_hidden_column_and_opens_a_lease()
     {
         await using RealNode node = await RealNode.StartAsync();
