@@ -3,7 +3,7 @@
 "use strict";
 (() => {
   const prefix = "row:";
-  // The open field: its form, its cell, its key and the revision that it replaces.
+  // The open field: its form, its cell, its key, the revision that it replaces, and the address of its page.
   let open = null;
   // The edits that the node has not answered, by their keys.
   const unanswered = new Map();
@@ -40,6 +40,14 @@
     }
   }
 
+  // The node holds the list still while a field is open. The state is read late, so that the step from one field to the next leaves no gap.
+  async function report() {
+    try {
+      const page = await node();
+      await page.invokeMethodAsync("SetFieldOpen", open !== null);
+    } catch { /* The page was left. */ }
+  }
+
   // A field without a draft has nothing to send.
   function close(method) {
     const edit = open;
@@ -58,6 +66,7 @@
       }
       send(method, edit, draft.text);
     }
+    report();
   }
 
   function keyPressed(event) {
@@ -101,10 +110,11 @@
     cancel.addEventListener("click", () => close("Discard"));
     form.addEventListener("click", (event) => event.stopPropagation());
     form.addEventListener("submit", () => close(webetcdActions.isConnected() ? "Save" : "Keep"));
-    open = { form, cell, key, revision };
+    open = { form, cell, key, revision, address: location.href };
     cell.append(form);
     field.focus({ preventScroll: true });
     field.select();
+    report();
   }
 
   document.addEventListener("click", ({ target }) => {
@@ -127,7 +137,12 @@
   document.addEventListener("pointerdown", ({ target }) => { hasFocus &&= Boolean(open?.form.contains(target)); });
   new MutationObserver(() => {
     if (open && !open.form.isConnected) {
+      const { address } = open;
       close("Keep");
+      // A user who has gone to another page or folder is no longer typing.
+      if (hasFocus && address === location.href) {
+        webetcdStrayTyping.ignore();
+      }
     } else if (open && hasFocus && document.activeElement === document.body) {
       open.form.querySelector("input").focus({ preventScroll: true });
     }
@@ -141,6 +156,7 @@
     }
   }));
   document.addEventListener("webetcd:up", () => [...unanswered.values()].forEach((lost) => send(draftOf(lost.key) ? "Keep" : "Discard", lost, lost.text)));
+  document.addEventListener("webetcd:up", report);
 
   window.webetcdRows = {
     fits,

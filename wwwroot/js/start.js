@@ -325,6 +325,13 @@
     openLogin(address) {
       webetcdShownOnce.released().then(() => setTimeout(() => location.assign(new URL(address, document.baseURI))));
     },
+    // Opens the link that follows an answer, unless the user has left the address at which they asked.
+    navigateFrom(origin, link, replace) {
+      const { pathname, search } = new URL(origin);
+      if (pathname === location.pathname && search === location.search) {
+        Blazor.navigateTo(link, { replaceHistoryEntry: replace });
+      }
+    },
     // Asks members that the own node cannot reach. Returns "ready", "alive" or "" for each name.
     askMembers: (names) => Promise.all(names.map((name) => {
       const origins = others.filter((member) => member.name === name);

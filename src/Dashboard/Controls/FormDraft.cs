@@ -1,4 +1,5 @@
 using Microsoft.JSInterop;
+using WebEtcd.Dashboard.Navigation;
 
 namespace WebEtcd.Dashboard.Controls;
 
@@ -22,5 +23,5 @@ internal static class FormDraft
     }
 
     /// <summary>Deletes a draft that was saved or discarded.</summary>
-    public static async Task DropDraftAsync(this IJSRuntime script, string[] names) => await script.InvokeVoidAsync("webetcd.dropDraft", [.. names]);
+    public static void DropDraft(this IJSRuntime script, string[] names) => script.Post("webetcd.dropDraft", [.. names]);
 }

@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Cluster;
 using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Streams;
@@ -21,6 +22,7 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
     private readonly EventCursor _eventCursor = new();
     private Task? _runTask;
     private ClusterView? _latestView;
+    private ClusterView? _assessedView;
     private long _receivedEvents;
     private TaskCompletionSource _hasChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _rest = Task.CompletedTask;
@@ -49,6 +51,22 @@ internal sealed class ClusterFeed(IClusterObserver observer, TimeProvider time, 
     }
 
     public ClusterView View => _latestView ?? observer.Current;
+
+    /// <summary>Describes the loss of the quorum; null with a quorum. Every component reads it, so it is cached. Use it on the thread that renders.</summary>
+    public string? QuorumLoss
+    {
+        get
+        {
+            ClusterView view = View;
+            if (!ReferenceEquals(_assessedView, view))
+            {
+                _assessedView = view;
+                field = ClusterSummary.Of(view) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
+            }
+
+            return field;
+        }
+    }
 
     /// <summary>Whether clients leave CPU time for pages.</summary>
     public bool HasSpareTime => throttle.Load.IsLow;

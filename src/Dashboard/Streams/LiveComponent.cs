@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.JSInterop;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Navigation;
@@ -17,9 +18,13 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private static readonly AsyncLocal<bool> IsUpdating = new();
 
     private readonly CancellationTokenSource _closed = new();
-    private string? _shownRefusal;
+    private readonly RequestSequence _navigations = new();
+    private (string? Cluster, string? Copy, bool IsCopy) _renderedRefusals;
+    private bool? _isRoot;
     private PageServices? _pageServices;
     private PageUser _user = null!;
+    private IJSRuntime _script = null!;
+    private NavigationManager _navigation = null!;
     private IFollowService? _followService;
     private IConsoleService? _console;
     private SecretsChoice? _secretsChoice;
@@ -56,10 +61,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private protected bool HasNoLeader => ClusterSummary.Of(Feed.View) is { Health: ClusterHealth.Unavailable, Voters: > 0 };
 
     /// <summary>Why the cluster cannot be changed now; null when it can. Controls that change something are disabled and show this as their title.</summary>
-    private protected string? ClusterRefusal => _shownRefusal = CurrentRefusal;
-
-    private string? CurrentRefusal =>
-        IsReadOnly ? _pageServices!.ReadOnlyError.Message : ClusterSummary.Of(Feed.View) is { TolerableFailures: < 0 } lost ? lost.Sentence : null;
+    private protected string? ClusterRefusal => IsReadOnly ? _pageServices!.ReadOnlyError.Message : Feed.QuorumLoss;
 
     /// <summary>What <c>webetcd console</c> shows; null on a member of a cluster. The view of <see cref="Feed"/> then describes only a copy.</summary>
     private protected ConsoleSubject? Subject => _console?.Current;
@@ -81,6 +83,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Like <see cref="ClusterRefusal"/>, for users, roles and other settings, which a copy never changes.</summary>
     private protected string? SettingsRefusal => ClusterRefusal ?? (Copy is null ? null : "This cluster is a standby: make this change at its source.");
 
+    /// <summary>All that the reasons for disabled controls depend on.</summary>
+    private (string? Cluster, string? Copy, bool IsCopy) Refusals => (ClusterRefusal, CopyRefusal, Copy is not null);
+
     /// <summary>Why one key cannot be written now; null if it can.</summary>
     private protected string? WriteRefusalFor(ReadOnlySpan<byte> key) => WriteRefusal ?? (IsMasked(key) ? Masks.Refusal.Message : null);
 
@@ -95,6 +100,15 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
 
     /// <summary>Why backups cannot be downloaded from this dashboard; null when they can.</summary>
     private protected string? BackupRefusal => IsReadOnly ? PageServices.ReadOnly.Message : _pageServices is { Masks.HasPrefixes: true } ? PageServices.MaskedBackup.Message : null;
+
+    /// <summary>Whether to show what only root sees; false until <see cref="FollowRootAsync"/> has its answer.</summary>
+    private protected bool IsKnownRoot => _isRoot == true;
+
+    /// <summary>Like <see cref="IsKnownRoot"/>, but true until the answer, for controls that would otherwise flicker.</summary>
+    private protected bool MayBeRoot => _isRoot != false;
+
+    /// <summary>Reads whether the user is root. From then on, the component renders again when that changes.</summary>
+    private protected async Task FollowRootAsync() => _isRoot = await MayActAsRootAsync();
 
     /// <summary>
     /// Whether to offer actions that only root may do; true if authentication is off. The services check the rights again. Works without a quorum, from the state of this node.
@@ -151,6 +165,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         }
     }
 
+    /// <summary>Call it before a request whose answer opens another address. A later call outdates the earlier one.</summary>
+    private protected PendingNavigation BeginNavigation() => new(_script, _navigation.Uri, _navigations.Begin(), PageClosed);
+
     /// <summary>Waits for calls of services, and ends quietly when the page is closed meanwhile.</summary>
     private protected async Task UntilClosedAsync(Func<Task> work)
     {
@@ -183,9 +200,18 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         _followService = Find<IFollowService>();
         _console = Services.FindConsole();
         _user = Services.GetRequiredService<PageUser>();
+        _script = Services.GetRequiredService<IJSRuntime>();
+        _navigation = Services.GetRequiredService<NavigationManager>();
         _secretsChoice = ServicesOfCircuit.SecretsChoice;
         _secretsChoice.Toggled += OnSecretsToggled;
-        _user.RightsChanged += OnRightsChanged;
+        _renderedRefusals = Refusals;
+    }
+
+    // Runs before each render but the first.
+    protected sealed override bool ShouldRender()
+    {
+        _renderedRefusals = Refusals;
+        return true;
     }
 
     protected override void OnAfterRender(bool firstRender)
@@ -217,15 +243,14 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Called when the user shows or hides secrets. A list reads its values again here. The component renders afterwards.</summary>
     private protected virtual Task SecretsToggledAsync() => Task.CompletedTask;
 
-    /// <summary>Called on the thread that renders, when the user has gained or lost rights.</summary>
-    private protected virtual void RightsChanged(PageRights rights)
+    /// <summary>Called after <see cref="FollowRootAsync"/>, when the user has gained or lost the role root. The component renders afterwards.</summary>
+    private protected virtual void RootChanged()
     {
     }
 
     public async ValueTask DisposeAsync()
     {
         _secretsChoice?.Toggled -= OnSecretsToggled;
-        _user?.RightsChanged -= OnRightsChanged;
         Feed.Changed -= OnClusterChangedAsync;
         Feed.ChangedEvenIfHidden -= OnClusterChangedAsync;
         await _closed.CancelAsync();
@@ -241,17 +266,22 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     {
         IsUpdating.Value = true;
 
-        // Some components render only for new data, and would keep their controls disabled after the quorum has returned.
-        bool isOutdated = _shownRefusal is not null && _shownRefusal != CurrentRefusal;
-        await ClusterChangedAsync();
-        if (isOutdated)
+        // Some components render only for new data. This comes first, because their reads can hang without a quorum.
+        if (_renderedRefusals != Refusals)
         {
-            _shownRefusal = null;
             StateHasChanged();
         }
-    });
 
-    private void OnRightsChanged() => RightsChanged(_user.Rights);
+        // The menu reads the rights at intervals, so either answer can be the older one.
+        if (_isRoot is { } wasRoot && wasRoot != _user.Rights.IsRoot && await MayActAsRootAsync() != wasRoot)
+        {
+            _isRoot = !wasRoot;
+            RootChanged();
+            StateHasChanged();
+        }
+
+        await ClusterChangedAsync();
+    });
 
     private void OnSecretsToggled() => _ = UpdateAsync(async () =>
     {

@@ -13,8 +13,12 @@ internal sealed class FakeKeyBrowserService(FakeStore store) : IKeyBrowserServic
     /// <summary>When set, all calls throw it.</summary>
     public EtcdError? Failure { get; set; }
 
-    public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context)
+    /// <summary>When set, lists of folders wait for it.</summary>
+    public TaskCompletionSource? HoldsFolders { get; set; }
+
+    public async ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context)
     {
+        await (HoldsFolders?.Task.WaitAsync(context.Cancellation) ?? Task.CompletedTask);
         if (Failure is not null)
         {
             throw new EtcdException(Failure);
@@ -26,7 +30,7 @@ internal sealed class FakeKeyBrowserService(FakeStore store) : IKeyBrowserServic
             byte[] prefix = query.Prefix.ToArray();
             FolderEntry[] rest = [.. Entries(prefix, query).Where(entry => query.Cursor is null || entry.Name.AsSpan().SequenceCompareTo(query.Cursor) >= 0).Take(query.Limit + 1)];
             byte[]? next = rest.Length > query.Limit ? rest[query.Limit].Name : null;
-            return ValueTask.FromResult(new FolderPage([.. rest.Take(query.Limit)], next, query.Revision > 0 ? query.Revision : store.Revision));
+            return new FolderPage([.. rest.Take(query.Limit)], next, query.Revision > 0 ? query.Revision : store.Revision);
         }
     }
 

@@ -77,6 +77,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped<SavedViews>();
         DefaultWaitTimeout = Patience;
         JSInterop.Mode = JSRuntimeMode.Loose;
+        FakeNavigationScript.AddTo(this);
         this.AddAuthorization();
     }
 

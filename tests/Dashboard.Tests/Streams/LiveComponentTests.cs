@@ -33,6 +33,15 @@ public sealed class LiveComponentTests
         Assert.False(await context.Renderer.Dispatcher.InvokeAsync(() => page.IsCallAutomatic));
     }
 
+    [Fact]
+    public async Task An_update_renders_a_component_only_if_it_asks_for_that()
+    {
+        await using DashboardContext context = new();
+        Bunit.IRenderedComponent<Counting> page = context.Render<Counting>();
+        await page.Instance.SecondUpdate.Task.WaitAsync(DashboardContext.Patience, TestContext.Current.CancellationToken);
+        Assert.Equal(1, page.RenderCount);
+    }
+
     private sealed class Canceled : LiveComponent
     {
         private protected override Task ClusterChangedAsync() => Task.FromCanceled(new CancellationToken(canceled: true));

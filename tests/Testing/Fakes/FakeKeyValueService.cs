@@ -19,12 +19,16 @@ public sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
     /// <summary>False for another cluster, which knows nothing of runs.</summary>
     public bool RecordsRuns { get; set; } = true;
 
-    public ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
+    /// <summary>Runs before each range, and can hold it up or fail it.</summary>
+    public Func<RangeRequest, Task>? BeforeRange { get; set; }
+
+    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
     {
+        await (BeforeRange?.Invoke(request) ?? Task.CompletedTask);
         Check(request.Key.IsEmpty);
         lock (store.Gate)
         {
-            return ValueTask.FromResult(Range(request));
+            return Range(request);
         }
     }
 

@@ -12,5 +12,12 @@ public sealed class FakeRunLog(FakeStore store, ulong memberId = 1) : IRunLog
 
     public TimeSpan AdmitStep(IEnumerable<byte[]> puts, bool isOverdue) => TimeSpan.Zero;
 
-    public ValueTask<RunList> ListAsync(CallContext context) => ValueTask.FromResult(new RunList("", memberId, store.Runs.All));
+    /// <summary>Runs before each list, and so before the start of each run. It can hold the list up or fail it.</summary>
+    public Func<Task>? BeforeList { get; set; }
+
+    public async ValueTask<RunList> ListAsync(CallContext context)
+    {
+        await (BeforeList?.Invoke() ?? Task.CompletedTask);
+        return new RunList("", memberId, store.Runs.All);
+    }
 }

@@ -47,6 +47,22 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_list_holds_still_while_a_field_is_open_and_says_so()
+    {
+        const string Note = "Paused while you edit a value.";
+        _context.Store.Put("/a/limit", "10");
+        RowField field = Edit();
+        await field.SetOpenAsync(true);
+        _context.Store.Put("/a/first", "1");
+        field.Page.WaitForAssertion(() => Assert.Contains(Note, field.Page.Find(".keys__foot").TextContent, StringComparison.Ordinal));
+        Assert.Single(field.Page.FindAll(".entry"));
+
+        await field.SetOpenAsync(false);
+        field.Page.WaitForAssertion(() => Assert.Equal(2, field.Page.FindAll(".entry").Count));
+        Assert.DoesNotContain(Note, field.Page.Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_unchanged_value_is_neither_written_nor_listed()
     {
         _context.Store.Put("/a/limit", "10");
@@ -351,6 +367,8 @@ public sealed class DirectEditTests : IAsyncDisposable
     private sealed record RowField(IRenderedComponent<KeysPage> Page, string Key, string Revision)
     {
         public Task SaveAsync(string text) => Page.InvokeAsync(() => Page.FindComponent<UnsavedRows>().Instance.Save(Key, text, Revision));
+
+        public Task SetOpenAsync(bool isOpen) => Page.InvokeAsync(() => Page.FindComponent<UnsavedRows>().Instance.SetFieldOpen(isOpen));
 
         public Task KeepAsync(string text) => Page.InvokeAsync(() => Page.FindComponent<UnsavedRows>().Instance.Keep(Key, text, Revision));
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.JSInterop;
+using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Services;
@@ -24,6 +25,9 @@ public sealed class RowEdits(IJSRuntime script)
 
     /// <summary>Raised with the key before it is written.</summary>
     internal event Action<byte[]>? Saving;
+
+    /// <summary>Whether the browser shows the field of a row. The list holds still meanwhile, because a row that moves out of sight loses its field.</summary>
+    internal bool HasOpenField { get; set; }
 
     internal IReadOnlyList<RowEdit> Waiting => _edits;
 
@@ -95,19 +99,9 @@ public sealed class RowEdits(IJSRuntime script)
     internal void Discard(RowEdit edit)
     {
         Replace(edit.Key, null);
-        _ = ForgetAsync(edit);
-    }
 
-    private async Task ForgetAsync(RowEdit edit)
-    {
-        try
-        {
-            await script.InvokeVoidAsync("webetcdRows.forget", KeyText.Format(edit.Key), edit.Text);
-        }
-        catch (Exception error) when (error is JSDisconnectedException or OperationCanceledException)
-        {
-            // The browser keeps its draft, and the next page compares it with the key.
-        }
+        // If the call is lost, the browser keeps its draft, and the next page compares it with the key.
+        script.Post("webetcdRows.forget", KeyText.Format(edit.Key), edit.Text);
     }
 
     private void Replace(byte[] key, RowEdit? edit)

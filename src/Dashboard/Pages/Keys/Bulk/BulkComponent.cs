@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using WebEtcd.Dashboard.Streams;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
@@ -6,10 +7,13 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
-/// <summary>Base of the forms that compare or change many keys: makes the dry run, and keeps its plan or its error.</summary>
+/// <summary>
+/// Base of the forms that compare or change many keys: makes the dry run, and keeps its plan or its error.
+/// Only the latest dry run is shown, and nothing replaces a plan while it runs.
+/// </summary>
 public abstract class BulkComponent : AddressedPage
 {
-    private int _lastRead;
+    private readonly RequestSequence _reads = new();
 
     /// <summary>The keys of the action. Not set for a form that reads them from the address of the page.</summary>
     [Parameter]
@@ -38,23 +42,38 @@ public abstract class BulkComponent : AddressedPage
     private protected override Task ClusterChangedAsync() => Task.CompletedTask;
 
     /// <summary>Makes a dry run. <paramref name="plan"/> gets the rules that say which keys the user can write.</summary>
-    private protected async Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan)
-    {
-        BulkPlan? newPlan = null;
-        bool isLast = await ReadAsync(async () => newPlan = await plan(await ReadRulesAsync()));
-        Plan = isLast ? newPlan : Plan;
-    }
+    private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) => PlanAsync(plan, static planned => planned);
+
+    /// <summary>Makes a dry run whose result has more than the plan.</summary>
+    /// <param name="read">Must not change what the form shows, because it may be outdated when it ends.</param>
+    /// <param name="show">Keeps what the form says about the plan, such as its source, and returns the plan. Called only for the latest dry run.</param>
+    private protected Task PlanAsync<T>(Func<KeyRules, Task<T>> read, Func<T, BulkPlan> show) =>
+        ReadAsync(async () => await read(await ReadRulesAsync()), result => Plan = show(result));
 
     private protected Task PlanKeysAsync(Func<BulkPlanner, Task<BulkPlan>> plan) => PlanAsync(rules => plan(new BulkPlanner(GetKeysWithSecrets(), rules)));
 
     private protected async Task<KeyRules> ReadRulesAsync() =>
         new(await WriteRights.OfAsync(Get<IAccessService>(), Call), key => IsMasked(key)) { MostKeys = Runs.MostKeys };
 
-    /// <summary>Removes the plan, and shows a problem if there is one.</summary>
-    private protected void DiscardPlan(string? problem)
+    /// <summary>Removes the plan, also one that is still being read, and shows a problem if there is one.</summary>
+    /// <returns>False while the plan runs. It then stays, and the caller must ignore the user's choice.</returns>
+    private protected bool DiscardPlan(string? problem)
     {
-        _lastRead++;
+        if (IsRunning)
+        {
+            return false;
+        }
+
+        _reads.Begin();
         (Plan, Problem, IsReading) = (null, problem, false);
+        return true;
+    }
+
+    /// <summary>Removes the plan because the user has opened another address. Its run continues, as it does when the page is closed.</summary>
+    private protected void LeavePlan()
+    {
+        IsRunning = false;
+        DiscardPlan(null);
     }
 
     /// <summary>Blocks the run until the next dry run. Called for every typed letter, because the bound fields change only when they lose the focus.</summary>
@@ -66,19 +85,30 @@ public abstract class BulkComponent : AddressedPage
         return OnRunning.InvokeAsync(isRunning);
     }
 
-    /// <summary>Runs <paramref name="read"/> and shows its error. Returns false if a newer read has started meanwhile, so that the result must be dropped.</summary>
-    private protected async Task<bool> ReadAsync(Func<Task> read)
+    /// <summary>Discards the plan, and shows the result or the error of <paramref name="read"/>, unless a newer read has started meanwhile.</summary>
+    /// <returns>Whether the result was shown.</returns>
+    private protected async Task<bool> ReadAsync<T>(Func<Task<T>> read, Action<T> show)
     {
-        int readNumber = ++_lastRead;
-        (Plan, Problem, IsReading, IsOutdated) = (null, null, true, false);
+        if (!DiscardPlan(null))
+        {
+            return false;
+        }
+
+        RequestSequence.Request request = _reads.Begin();
+        (IsReading, IsOutdated) = (true, false);
         StateHasChanged();
         try
         {
-            await read();
+            T result = await read();
+            if (request.IsLatest)
+            {
+                show(result);
+                return true;
+            }
         }
         catch (Exception error) when (error is EtcdException or InvalidDataException or IOException)
         {
-            Problem = readNumber == _lastRead ? ErrorText.Of(error) : Problem;
+            Problem = request.IsLatest ? ErrorText.Of(error) : Problem;
         }
         catch (OperationCanceledException) when (PageClosed.IsCancellationRequested)
         {
@@ -86,9 +116,9 @@ public abstract class BulkComponent : AddressedPage
         }
         finally
         {
-            IsReading = readNumber != _lastRead && IsReading;
+            IsReading &= !request.IsLatest;
         }
 
-        return readNumber == _lastRead;
+        return false;
     }
 }

@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Dashboard.Streams;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -14,6 +15,8 @@ internal sealed class KeyVersions(IKeyBrowserService browser, IKeyValueService k
     // Maximum number of versions that are read to find the version in the address.
     private const int MaxSearchedVersions = 1000;
 
+    private readonly RequestSequence _valueReads = new();
+    private VersionChoice _choice = VersionChoice.Newest;
     private List<KeyRevision> _changes = [];
     private long _nextBefore;
 
@@ -42,6 +45,7 @@ internal sealed class KeyVersions(IKeyBrowserService browser, IKeyValueService k
     /// <summary>Reads the newest versions, and the values of the two chosen versions. The page can render meanwhile, so the old list stays until the new one is complete.</summary>
     public Task LoadAsync(byte[] key, VersionChoice choice, CallContext call) => CatchErrorAsync(async () =>
     {
+        _choice = choice;
         int minCount = Math.Max(PageSize, _changes.Count);
         List<KeyRevision> changes = [];
         long nextBefore = 0;
@@ -49,9 +53,11 @@ internal sealed class KeyVersions(IKeyBrowserService browser, IKeyValueService k
         {
             nextBefore = await ReadPageAsync(key, nextBefore, changes, call);
         }
-        while (nextBefore > 0 && (changes.Count < minCount || (choice.Revision > 0 && changes.Count < MaxSearchedVersions && changes[^1].Revision > OldestRevisionOf(choice))));
+        while (nextBefore > 0 && (changes.Count < minCount || LacksChoice(changes)));
         (Changes, _changes, _nextBefore) = (changes, changes, nextBefore);
-        await ChooseAsync(key, choice, call);
+
+        // The user may have chosen other versions meanwhile.
+        await ChooseAsync(key, _choice, call);
     });
 
     /// <summary>Whether the key has newer versions than the list, or a compaction has deleted versions. Most changes of the store are to other keys.</summary>
@@ -75,13 +81,31 @@ internal sealed class KeyVersions(IKeyBrowserService browser, IKeyValueService k
     /// <summary>Reads the values of the chosen versions, without reading the list again.</summary>
     public Task ChooseAsync(byte[] key, VersionChoice choice, CallContext call) => CatchErrorAsync(async () =>
     {
+        _choice = choice;
+        RequestSequence.Request request = _valueReads.Begin();
         KeyRevision? selected = choice.Revision == 0 ? _changes.FirstOrDefault() : Find(choice.Revision);
-        KeyRevision? other = choice.Against > 0 ? Find(choice.Against) : selected is null ? null : _changes.FirstOrDefault(change => change.Revision < selected.Revision);
-        (Value, BaseValue) = (await ReadAsync(key, selected, call), await ReadAsync(key, other, call));
-        (Selected, Base) = (selected, other);
+        KeyRevision? other = choice.Against > 0 ? Find(choice.Against)
+            : selected is null ? null
+            : _changes.FirstOrDefault(change => change.Revision < selected.Revision);
+        try
+        {
+            (KeyValue?, KeyValue?) values = (await ReadAsync(key, selected, call), await ReadAsync(key, other, call));
+            if (request.IsLatest)
+            {
+                (Value, BaseValue) = values;
+                (Selected, Base) = (selected, other);
+            }
+        }
+        catch (EtcdException) when (!request.IsLatest)
+        {
+            // The error is about versions that are no longer chosen.
+        }
     });
 
     private static long OldestRevisionOf(VersionChoice choice) => choice.Against > 0 ? Math.Min(choice.Revision, choice.Against) : choice.Revision;
+
+    private bool LacksChoice(List<KeyRevision> changes) =>
+        _choice.Revision > 0 && changes.Count < MaxSearchedVersions && changes[^1].Revision > OldestRevisionOf(_choice);
 
     private KeyRevision? Find(long revision) => _changes.FirstOrDefault(change => change.Revision == revision);
 

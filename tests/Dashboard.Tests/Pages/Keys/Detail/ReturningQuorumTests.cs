@@ -7,20 +7,26 @@ namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;
 
 public sealed class ReturningQuorumTests
 {
-    [Fact]
-    public async Task A_button_is_enabled_again_without_a_new_revision()
+    [Theory]
+    [InlineData("/ui/keys?key=k", "Edit")]
+    [InlineData("/ui/keys?new=1", "Create key")]
+    public async Task A_button_follows_the_quorum_without_a_new_revision(string address, string text)
     {
         await using DashboardContext context = new(members: 3);
         context.Store.Put("k", "v");
         ClusterView healthy = context.Observer.Current;
-        ClusterView lost = healthy.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false });
+        ClusterView degraded = healthy.With(2, member => member with { Reachable = false });
+        ClusterView lost = degraded.With(3, member => member with { Reachable = false });
         context.Observer.Publish(lost);
-        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys?key=k");
-        bool IsDisabled() => page.FindAll("button").Single(button => button.TextContent.Trim() == "Edit").HasAttribute("disabled");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(address);
+        bool IsDisabled() => page.FindAll("button").Single(button => button.TextContent.Trim() == text).HasAttribute("disabled");
         Assert.True(IsDisabled());
 
+        context.Observer.Publish(degraded);
+        page.WaitForAssertion(() => Assert.False(IsDisabled()));
+        context.Observer.Publish(lost);
+        page.WaitForAssertion(() => Assert.True(IsDisabled()));
         context.Observer.Publish(healthy);
-
-        page.WaitForAssertion(() => Assert.False(IsDisabled()), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.False(IsDisabled()));
     }
 }

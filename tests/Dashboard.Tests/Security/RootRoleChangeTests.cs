@@ -1,0 +1,67 @@
+using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Storage;
+using WebEtcd.Dashboard.Pages.Traces;
+using WebEtcd.Dashboard.Security;
+using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Services;
+
+namespace WebEtcd.Dashboard.Tests.Security;
+
+/// <summary>An open page shows what only root sees for as long as its user has the role.</summary>
+public sealed class RootRoleChangeTests : IAsyncDisposable
+{
+    private const string Location = "s3://bucket/folder";
+
+    private readonly DashboardContext _context = new();
+    private readonly FakeCallers _callers = new() { AnybodyIs = "alice" };
+
+    public RootRoleChangeTests()
+    {
+        Backups backups = new();
+        _context.Services.AddSingleton<ICallerService>(_callers).AddSingleton<IBackupSchedule>(backups).AddSingleton<IBackupReadService>(backups);
+    }
+
+    [Fact]
+    public Task Storage_names_the_backup_location() => AssertFollowsAsync<StoragePage>("/ui/storage", Location);
+
+    [Fact]
+    public Task Restore_lists_the_backups() => AssertFollowsAsync<KeysPage>("/ui/restore?backup=1", Location);
+
+    [Fact]
+    public Task Keys_offers_to_share() => AssertFollowsAsync<KeysPage>("/ui/keys", "Share…");
+
+    [Fact]
+    public Task Trace_has_its_form() => AssertFollowsAsync<TracePage>("/ui/trace", "trace-key");
+
+    public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    private async Task AssertFollowsAsync<TPage>(string address, string forRoot)
+        where TPage : IComponent
+    {
+        _callers.AllAreRoot = false;
+        IRenderedComponent<TPage> page = _context.Open<TPage>(address);
+        Assert.DoesNotContain(forRoot, page.Markup, StringComparison.Ordinal);
+        foreach (bool isRoot in new[] { true, false })
+        {
+            // The menu reads the rights in this way.
+            _callers.AllAreRoot = isRoot;
+            await page.InvokeAsync(() => _context.Services.GetRequiredService<PageUser>().Rights = PageRights.All with { IsRoot = isRoot });
+            page.WaitForAssertion(() => Assert.Equal(isRoot, page.Markup.Contains(forRoot, StringComparison.Ordinal)));
+        }
+    }
+
+    private sealed class Backups : IBackupSchedule, IBackupReadService
+    {
+        public BackupState? State => new(Location, AreEncrypted: false, DateTimeOffset.UnixEpoch, 1000, Problem: null, DateTimeOffset.UnixEpoch);
+
+        public ValueTask<BackupList> ListAsync(CallContext context) => new(new BackupList(Location, []));
+
+        public ValueTask<BackupComparison> CompareAsync(BackupQuery query, CallContext context) => throw new NotSupportedException();
+
+        public ValueTask<BackupComparison> CompareUploadAsync(BackupQuery query, Stream upload, CallContext context) => throw new NotSupportedException();
+    }
+}
