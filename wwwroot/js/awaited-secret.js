@@ -1,5 +1,6 @@
 // Keeps a dialog open from the submit that creates a secret until the answer or the error. The secret would otherwise be lost with the dialog.
 // Without an answer in time, or without the connection, the dialog can be closed again, and says what may have been created.
+// It runs before forms.js, so that a refused click does not count as an action.
 //
 // data-unanswered   The hidden note in such a form. The form also needs data-answers (waiting.js).
 // data-kept-open    Set on the dialog meanwhile.
@@ -11,12 +12,13 @@
 
   const isKeptOpen = () => Boolean(awaited?.dialog.hasAttribute("data-kept-open"));
 
-  function release({ isAnswered }) {
+  // The note is shown unless the outcome of the submit is known.
+  function release({ isKnown }) {
     if (awaited) {
       clearTimeout(awaited.timer);
       awaited.dialog.removeAttribute("data-kept-open");
-      awaited.note.hidden = isAnswered;
-      awaited = isAnswered ? null : awaited;
+      awaited.note.hidden = isKnown;
+      awaited = isKnown ? null : awaited;
     }
   }
 
@@ -27,16 +29,16 @@
 
   const observer = new MutationObserver(() => {
     if (!awaited?.form.isConnected || awaited.form.dataset.answers !== awaited.answers) {
-      release({ isAnswered: true });
+      release({ isKnown: true });
       observer.disconnect();
     }
   });
 
   window.addEventListener("submit", ({ target: form }) => {
     const note = form.querySelector("[data-unanswered]");
-    if (note && webetcdActions.isConnected()) {
-      release({ isAnswered: true });
-      const timer = setTimeout(() => release({ isAnswered: false }), longestWaitMs);
+    if (note && !isKeptOpen() && webetcdActions.isConnected()) {
+      release({ isKnown: true });
+      const timer = setTimeout(() => release({ isKnown: false }), longestWaitMs);
       awaited = { form, note, timer, dialog: form.closest("dialog"), answers: form.dataset.answers };
       awaited.dialog.setAttribute("data-kept-open", "");
       observer.observe(document.body, { subtree: true, childList: true, attributeFilter: ["data-answers"] });
@@ -47,5 +49,6 @@
   window.addEventListener("keydown", (event) => event.key === "Escape" && isKeptOpen() && refuse(event), true);
   window.addEventListener("cancel", (event) => event.target === awaited?.dialog && isKeptOpen() && refuse(event), true);
   window.addEventListener("click", (event) => event.target.closest?.("[data-kept-open] :is(a, button)") && refuse(event), true);
-  document.addEventListener("webetcd:down", () => release({ isAnswered: false }));
+  // A submit that has never left the browser has created nothing, and actions.js says so.
+  document.addEventListener("webetcd:down", () => isKeptOpen() && release({ isKnown: webetcdActions.shownLoss() === "not-sent" }));
 })();

@@ -22,6 +22,20 @@ public sealed class AwaitedSecretJourneyTests(ChromiumFixture chromium)
         }
         """;
 
+    // Ends the connection when the submit has left the browser, so that no answer arrives.
+    private const string CloseAfterSubmit = """
+        () => {
+          const send = WebSocket.prototype.send;
+          WebSocket.prototype.send = function (data) {
+            send.call(this, data);
+            if (new TextDecoder().decode(data).includes('"submit"')) {
+              WebSocket.prototype.send = send;
+              this.close();
+            }
+          };
+        }
+        """;
+
     [Theory]
     [InlineData("token-name", "Copy the token now.")]
     [InlineData("share-person", "Give bob this password.")]
@@ -69,7 +83,21 @@ public sealed class AwaitedSecretJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
-    public async Task After_a_lost_connection_the_dialog_says_that_the_user_may_exist_and_works_again()
+    public async Task After_a_lost_answer_the_dialog_says_that_the_user_may_exist_and_can_be_closed()
+    {
+        await using RealNode node = await RealNode.StartAsync("--bcrypt-cost=4");
+        await using CutPage cut = await OpenDialogAsync(node, "share-person");
+        await cut.Page.Locator("input[name=share-person]").FillAsync("bob");
+        await cut.Page.EvaluateAsync(CloseAfterSubmit);
+        await cut.Page.RouteAsync("**/_blazor/negotiate*", route => route.AbortAsync("connectionrefused"));
+        await cut.Page.Keyboard.PressAsync("Enter");
+        await Expect(cut.Page.GetByText("The user may exist")).ToBeVisibleAsync();
+        await cut.Button("Cancel").ClickAsync();
+        await Expect(cut.Page.Locator("dialog[open]")).ToHaveCountAsync(0);
+    }
+
+    [Fact]
+    public async Task A_submit_that_never_left_the_browser_has_created_nothing_and_can_be_repeated()
     {
         await using RealNode node = await RealNode.StartAsync("--bcrypt-cost=4");
         await using CutPage cut = await OpenDialogAsync(node, "share-person");
@@ -77,8 +105,8 @@ public sealed class AwaitedSecretJourneyTests(ChromiumFixture chromium)
         await cut.CutAsync();
         await cut.Page.Keyboard.PressAsync("Enter");
         await cut.NoticeAsync();
-        await Expect(cut.Page.GetByText("The user may exist")).ToBeVisibleAsync();
-        await Expect(cut.Page.Locator("[data-kept-open]")).ToHaveCountAsync(0);
+        await Expect(cut.Note).ToContainTextAsync(CutPage.NothingSaved);
+        await Expect(cut.Page.Locator("[data-unanswered]")).ToBeHiddenAsync();
 
         await cut.RestoreAsync();
         await cut.Button("Share").ClickAsync();
