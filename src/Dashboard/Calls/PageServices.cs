@@ -71,7 +71,7 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
         Masks.IsMasked(key) ? null : services.GetRequiredService<IChangeLogService>().OriginOf(revision)?.Note;
 
     /// <summary>For lists that compare versions. Only its pairs and briefs hide secrets.</summary>
-    public ValueHistory GetHistory() => new(GetKeysWithSecrets(), Masks.OfPair);
+    public ValueHistory GetHistory() => new(GetKeysWithSecrets(), Masks.OfPair, Masks.IsMasked);
 
     /// <summary>Why the page must not change anything now; null if it may.</summary>
     public EtcdError? RefusalOfChanges => IsReadOnly ? ReadOnlyError : MayOnlyRead ? NoQuorum : null;

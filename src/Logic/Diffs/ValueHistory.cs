@@ -7,7 +7,8 @@ namespace WebEtcd.Logic.Diffs;
 
 /// <summary>Reads values at earlier revisions, with the rights of the user.</summary>
 /// <param name="hide">Hides the secrets of two values that are compared; null to show them.</param>
-internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null)
+/// <param name="isMasked">Whether <paramref name="keys"/> returns a mask in place of the values of a key; null if it never does.</param>
+internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null, Func<ReadOnlySpan<byte>, bool>? isMasked = null)
 {
     /// <summary>Limit of the values read for one page of changes. Later changes show no difference until they are opened.</summary>
     private const int MaxBytes = 4 * 1024 * 1024;
@@ -15,19 +16,24 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null)
     /// <summary>Whether the value before a change is compacted. The oldest revision that can be read is the revision of the compaction.</summary>
     public static bool IsOldValueCompacted(RecordedChange change, long compacted) => change.Kind != ChangeKind.Created && change.Place.Revision <= compacted;
 
-    /// <summary>The revisions at which to read the values before and after a change; 0 for no value.</summary>
-    public static (ReadOnlyMemory<byte> Key, long Before, long After) RevisionsOf(RecordedChange change, long compacted)
+    /// <summary>Reads the value of a key at a revision; null if the key did not exist then.</summary>
+    public async Task<ByteString?> ReadAsync(ReadOnlyMemory<byte> key, long revision, CallContext call) =>
+        (await ReadVersionAsync(key, revision, call))?.Value;
+
+    public bool IsMasked(RecordedChange change) => isMasked?.Invoke(change.Key.Span) == true;
+
+    /// <summary>Reads the values before and after a change as a page may show them.</summary>
+    public async Task<ChangedValues> ReadChangeAsync(RecordedChange change, long compacted, CallContext call)
     {
         long revision = change.Place.Revision;
-        return (change.Key, change.Kind == ChangeKind.Created || IsOldValueCompacted(change, compacted) ? 0 : revision - 1, change.Kind == ChangeKind.Deleted ? 0 : Math.Max(revision, compacted));
-    }
+        bool hasOldValue = change.Kind != ChangeKind.Created && !IsOldValueCompacted(change, compacted);
+        KeyValue? old = hasOldValue ? await ReadVersionAsync(change.Key, revision - 1, call) : null;
+        ByteString? value = change.Kind == ChangeKind.Deleted ? null : await ReadAsync(change.Key, Math.Max(revision, compacted), call);
+        (ByteString? before, ByteString? after) = Hide(change.Key, old?.Value, value);
 
-    /// <summary>Reads the value of a key at a revision; null if the key did not exist then.</summary>
-    public async Task<ByteString?> ReadAsync(ReadOnlyMemory<byte> key, long revision, CallContext call)
-    {
-        // Serializable: this member has applied the revision already, so a read index would only cost time.
-        RangeRequest range = new() { Key = ByteString.CopyFrom(key.Span), Revision = revision, Serializable = true };
-        return (await keys.RangeAsync(range, call)).Kvs.FirstOrDefault()?.Value;
+        // The stored values are compared, because different values can look alike once their secrets are hidden.
+        bool isSame = old is not null && old.Value.Equals(value) && !IsMasked(change);
+        return new ChangedValues(before, after, isSame ? old!.ModRevision : null);
     }
 
     /// <summary>Reads two values of a key as a page may show them. Revision 0 stands for no value.</summary>
@@ -36,13 +42,8 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null)
     {
         ByteString? before = earlier > 0 ? await ReadAsync(key, earlier, call) : null;
         ByteString? after = later > 0 ? await ReadAsync(key, later, call) : null;
-        return hide?.Invoke(key.ToArray(), before, after) ?? (before, after);
+        return Hide(key, before, after);
     }
-
-    /// <summary>Reads the first difference that each change made.</summary>
-    /// <returns>The differences, in the order of the changes; null if the old value is compacted, or was not read because of <see cref="MaxBytes"/>.</returns>
-    public Task<IReadOnlyList<DiffBrief?>> BriefAsync(IEnumerable<RecordedChange> changes, long compacted, CallContext call) =>
-        BriefAsync(changes.Select(change => IsOldValueCompacted(change, compacted) ? (change.Key, 0, 0) : RevisionsOf(change, compacted)), call);
 
     /// <summary>Reads the first difference between two revisions of each key.</summary>
     /// <param name="comparisons">The keys, with the revisions to compare. Revision 0 stands for no value.</param>
@@ -66,4 +67,20 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null)
 
         return briefs;
     }
+
+    private (ByteString? Before, ByteString? After) Hide(ReadOnlyMemory<byte> key, ByteString? before, ByteString? after) =>
+        hide?.Invoke(key.ToArray(), before, after) ?? (before, after);
+
+    private async Task<KeyValue?> ReadVersionAsync(ReadOnlyMemory<byte> key, long revision, CallContext call)
+    {
+        // Serializable: this member has applied the revision already, so a read index would only cost time.
+        RangeRequest range = new() { Key = ByteString.CopyFrom(key.Span), Revision = revision, Serializable = true };
+        return (await keys.RangeAsync(range, call)).Kvs.FirstOrDefault();
+    }
 }
+
+/// <summary>The values before and after a change, without their secrets.</summary>
+/// <param name="Before">Null if the key did not exist, or if that value is compacted.</param>
+/// <param name="After">Null if the key was deleted.</param>
+/// <param name="RepeatedRevision">The revision of the key's previous put, if both are known to have the same value; otherwise null.</param>
+internal sealed record ChangedValues(ByteString? Before, ByteString? After, long? RepeatedRevision);

@@ -31,17 +31,26 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
             }
 
             bool isComparable = !ValueHistory.IsOldValueCompacted(change, compacted);
-            if (bytesRead <= MaxBytes && (isComparable || format is not null))
+            if (values.IsMasked(change))
             {
-                (ReadOnlyMemory<byte> key, long earlier, long later) = ValueHistory.RevisionsOf(change, compacted);
-                (ByteString? before, ByteString? after) = await values.ReadPairAsync(key, earlier, later, call);
-                bytesRead += (before?.Length ?? 0) + (after?.Length ?? 0);
-                details[change.Place] = Describe(before, after, isComparable);
+                details[change.Place] = ChangeDetail.Masked;
+            }
+            else if (bytesRead <= MaxBytes && (isComparable || format is not null))
+            {
+                ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
+                bytesRead += (read.Before?.Length ?? 0) + (read.After?.Length ?? 0);
+                details[change.Place] = read is { RepeatedRevision: { } repeated, After: { } value }
+                    ? DescribeRepeat(value, repeated)
+                    : Describe(read.Before, read.After, isComparable);
             }
         }
 
         return _known = details;
     }
+
+    private ChangeDetail DescribeRepeat(ByteString value, long repeatedRevision) => format is { } shown
+        ? new ChangeDetail(null, TextOf(value, shown), null) { RepeatedRevision = repeatedRevision }
+        : new ChangeDetail(null, null, null) { RepeatedRevision = repeatedRevision, Excerpt = DiffBrief.Of(null, value)?.After };
 
     private ChangeDetail Describe(ByteString? before, ByteString? after, bool isComparable)
     {
@@ -87,4 +96,16 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
 /// <param name="Brief">The first difference.</param>
 /// <param name="Value">The start of the new value.</param>
 /// <param name="Previous">The start of the previous value.</param>
-internal sealed record ChangeDetail(DiffBrief? Brief, string? Value, string? Previous);
+public sealed record ChangeDetail(DiffBrief? Brief, string? Value, string? Previous)
+{
+    public static ChangeDetail Masked { get; } = new(null, null, null) { IsMasked = true };
+
+    /// <summary>The values of the key are not shown, and neither is whether they differ.</summary>
+    public bool IsMasked { get; private init; }
+
+    /// <summary>The revision of the key's previous put, if both are known to have the same value.</summary>
+    public long? RepeatedRevision { get; init; }
+
+    /// <summary>The start of a repeated value, in one line. It takes the place of <see cref="Brief"/>.</summary>
+    public string? Excerpt { get; init; }
+}

@@ -87,11 +87,11 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
     private sealed record RowKey(RunMark? Run, string User, long Revision);
 }
 
-/// <summary>The changes of one transaction, or of one run, that are on the page.</summary>
+/// <summary>The changes of one transaction, of one run, or of one fold of repeated puts, that are on the page.</summary>
 /// <param name="Revision">The newest revision.</param>
 /// <param name="Origin">Time and author; null when unknown.</param>
 /// <param name="Changes">The changes, oldest first.</param>
-/// <param name="Run">Null for a transaction.</param>
+/// <param name="Run">Null for a transaction and for a fold.</param>
 internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnlyList<RecordedChange> Changes, RunMark? Run)
 {
     /// <summary>The innermost folder that contains all the keys, in the format of <see cref="KeyText"/>; empty for none.</summary>
@@ -102,6 +102,8 @@ internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnl
 
     /// <summary>The run may have older changes, which were not read.</summary>
     public bool IsCut { get; init; }
+
+    public FoldRole Fold { get; init; }
 
     /// <summary>What a run did, such as "540 keys from /old/ to /new/"; empty for a transaction.</summary>
     public string Summary { get; } = Run is null ? "" : Summarize(Run.Kind, Changes);

@@ -1,4 +1,3 @@
-using Google.Protobuf;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
@@ -56,11 +55,8 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
     /// <summary>The matching changes that were newer than the list at the last count. At most <see cref="MaxWaiting"/>.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>The difference that the open change made; null when no change is open.</summary>
-    public ValueDiff? Difference { get; private set; }
-
-    /// <summary>The value before the open change is compacted, so its whole value is shown as new.</summary>
-    public bool IsOldValueCompacted { get; private set; }
+    /// <summary>The values of the open change; null when no change is open.</summary>
+    public OpenChange? Opened { get; private set; }
 
     /// <summary>The list starts at the open change, because that is older than the page that the address names.</summary>
     public bool StartsAtOpenChange { get; private set; }
@@ -101,7 +97,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
     public async Task LoadAsync(ChangesAddress address, CallContext call, bool keepsRows = false)
     {
         int load = ++_lastLoad;
-        (Difference, NewChanges) = (null, 0);
+        (Opened, NewChanges) = (null, 0);
 
         // When a change is opened or closed, and when new changes are read, the list stays visible meanwhile.
         ChangesAddress list = address with { Open = null };
@@ -137,7 +133,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             _details = _details is null || page.Revision < Revision ? new ChangeDetails(values, address.Format) : _details;
             IReadOnlyDictionary<ChangePlace, ChangeDetail> details = await _details.ReadAsync(shownChanges, page.CompactRevision, call);
             RecordedChange? open = page.Changes.FirstOrDefault(change => change.Place == address.Open);
-            ValueDiff? difference = open is null ? null : await CompareAsync(open, page.CompactRevision, call);
+            OpenChange? opened = open is null ? null : await CompareAsync(open, page.CompactRevision, call);
             if (load != _lastLoad)
             {
                 return;
@@ -157,7 +153,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             IsOpenChangeMissing = address.Open is not null && open is null;
             Groups = rows.Group(page.Changes);
             (Details, Error, MayRecover) = (details, null, false);
-            (Difference, IsOldValueCompacted) = (difference, open is not null && ValueHistory.IsOldValueCompacted(open, page.CompactRevision));
+            Opened = opened;
         }
         catch (EtcdException error)
         {
@@ -181,10 +177,10 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
 
         try
         {
-            ValueDiff difference = await CompareAsync(open, shown.CompactRevision, call);
+            OpenChange opened = await CompareAsync(open, shown.CompactRevision, call);
             if (load == _lastLoad)
             {
-                (Difference, IsOldValueCompacted) = (difference, ValueHistory.IsOldValueCompacted(open, shown.CompactRevision));
+                Opened = opened;
             }
 
             return true;
@@ -223,10 +219,14 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
         ? $"None of your roles lets you read keys that start with {address.Prefix}. Without the prefix, you see all changes that you may read."
         : "None of your roles lets you read keys. Ask someone with the root role for access.";
 
-    private async Task<ValueDiff> CompareAsync(RecordedChange change, long compacted, CallContext call)
+    private async Task<OpenChange> CompareAsync(RecordedChange change, long compacted, CallContext call)
     {
-        (ReadOnlyMemory<byte> key, long earlier, long later) = ValueHistory.RevisionsOf(change, compacted);
-        (ByteString? before, ByteString? after) = await values.ReadPairAsync(key, earlier, later, call);
-        return ValueDiff.Of(before, after);
+        if (values.IsMasked(change))
+        {
+            return OpenChange.Masked;
+        }
+
+        ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
+        return new OpenChange(ValueDiff.Of(read.Before, read.After), read.RepeatedRevision is not null, ValueHistory.IsOldValueCompacted(change, compacted));
     }
 }

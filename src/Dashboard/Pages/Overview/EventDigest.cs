@@ -127,6 +127,9 @@ public sealed record Incident(DateTimeOffset At, IncidentWeight Weight, string T
     /// <summary>True if the text has details that other users must not see.</summary>
     public bool IsForRoot { get; init; }
 
+    /// <summary>True for an election that has produced a leader, or is still open.</summary>
+    public bool IsElection { get; init; }
+
     /// <summary>The page with details; null for none.</summary>
     public string? Link { get; init; }
 }

@@ -58,7 +58,8 @@ internal sealed class LeadershipIncidents
                 new Incident(election.From, IncidentWeight.Warn, $"{candidates} asked for votes without success"),
             _ => null,
         };
-        return incident is null ? null : incident with { Link = ElectionsAddress.Default.For(election).Link };
+        bool isElection = election.Outcome is ElectionOutcome.Elected or ElectionOutcome.Open;
+        return incident is null ? null : incident with { Link = ElectionsAddress.Default.For(election).Link, IsElection = isElection };
     }
 
     private Incident IncidentOf(MemberChange change)

@@ -1,3 +1,4 @@
+using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
@@ -11,15 +12,27 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
     private const int MaxRows = 6;
     private const int MaxReadChanges = 200;
 
+    private ChangeDetails? _details;
+    private long _revision;
+
+    /// <summary>The changes that the last read has found since the read before it.</summary>
+    public int NewChanges { get; private set; }
+
     /// <returns>The last changes, newest first; null if the user may read no key.</returns>
     public async Task<IReadOnlyList<RecentChange>?> ReadAsync(CallContext call)
     {
+        NewChanges = 0;
         try
         {
             ChangeListPage page = await changes.ListAsync(new ChangesQuery(default, MaxReadChanges), call);
+            NewChanges = _details is null ? 0 : page.Changes.Count(change => change.Place.Revision > _revision);
+
+            // A store that was restored from a backup uses its revisions again.
+            _details = _details is null || page.Revision < _revision ? new ChangeDetails(values, format: null) : _details;
+            _revision = page.Revision;
             RecordedChange[] newest = [.. page.Changes.DistinctBy(change => KeyText.Format(change.Key.Span)).Take(MaxRows)];
-            IReadOnlyList<DiffBrief?> briefs = await values.BriefAsync(newest, page.CompactRevision, call);
-            return [.. newest.Zip(briefs, (change, brief) => new RecentChange(change, brief))];
+            IReadOnlyDictionary<ChangePlace, ChangeDetail> details = await _details.ReadAsync(newest, page.CompactRevision, call);
+            return [.. newest.Select(change => new RecentChange(change, details.GetValueOrDefault(change.Place)))];
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.PermissionDenied)
         {
@@ -29,5 +42,5 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
 }
 
 /// <summary>The last change of a key.</summary>
-/// <param name="Brief">The first difference of the old and the new value; null if the old value is compacted or was not read.</param>
-internal sealed record RecentChange(RecordedChange Change, DiffBrief? Brief);
+/// <param name="Detail">What the row shows of the values; null if the old value is compacted or was not read.</param>
+internal sealed record RecentChange(RecordedChange Change, ChangeDetail? Detail);

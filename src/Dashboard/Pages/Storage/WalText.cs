@@ -128,5 +128,13 @@ public static class WalText
         _ => $"p99 {Units.Latency(storage.RecentSyncLatency.P99)}, max {Units.Latency(storage.RecentSyncLatency.Max)}",
     };
 
+    /// <summary>The recent syncs in a few words, for a line without a label.</summary>
+    public static string SyncSummary(StorageView storage) => storage switch
+    {
+        _ when storage.RunningSync >= LongSync => $"syncing for {Units.Span(storage.RunningSync)}",
+        { RecentSyncCount: 0 } => "no recent sync",
+        _ => $"sync p99 {Units.Latency(storage.RecentSyncLatency.P99)}",
+    };
+
     private static string Ago(TimeSpan age) => age.TotalSeconds < 1 ? "just now" : Units.Ago(age);
 }

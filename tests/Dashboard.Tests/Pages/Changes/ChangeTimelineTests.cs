@@ -38,7 +38,7 @@ public sealed class ChangeTimelineTests
         Assert.Single(timeline.Groups!);
         changes.Answer.SetResult();
         await opening;
-        Assert.NotNull(timeline.Difference);
+        Assert.NotNull(timeline.Opened);
 
         changes.Delay();
         Task filtering = timeline.LoadAsync(new ChangesAddress("/config/"), CallContext.None);

@@ -20,7 +20,7 @@ public sealed class ChangeSearchJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         ILocator field = page.GetByRole(AriaRole.Combobox, new() { Name = "Search the changes" });
         await window.GoAsync("/ui/changes");
-        await Expect(page).ToHaveTitleAsync("production · Changes · WebEtcd");
+        await Expect(page).ToHaveTitleAsync("production · Changes and Watch · WebEtcd");
 
         await field.FillAsync("config/ type:");
         await field.PressAsync("ArrowDown");

@@ -99,7 +99,7 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address);
         await window.GoAsync("/ui");
         await window.Page.GetByRole(AriaRole.Link, new() { Name = "Changes and Watch", Exact = true }).ClickAsync();
-        await Assertions.Expect(window.Page.Locator("h1:focus")).ToHaveTextAsync("Changes");
+        await Assertions.Expect(window.Page.Locator("h1:focus")).ToHaveTextAsync("Changes and Watch");
     }
 
     [Fact]

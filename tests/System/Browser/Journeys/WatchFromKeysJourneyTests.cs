@@ -41,7 +41,7 @@ public sealed class WatchFromKeysJourneyTests(ChromiumFixture chromium)
         async Task WatchAsync(string link, string key)
         {
             await page.GetByRole(AriaRole.Link, new() { Name = link }).ClickAsync();
-            await Expect(page.Locator("h1")).ToHaveTextAsync("Changes");
+            await Expect(page.Locator("h1")).ToHaveTextAsync("Changes and Watch");
             await page.Mouse.MoveAsync(0, 0);
             await node.PutAsync("elsewhere", "1");
             await node.PutAsync(key, link);

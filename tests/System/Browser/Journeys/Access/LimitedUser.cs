@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Text;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
@@ -78,6 +79,15 @@ internal sealed class LimitedUser : IAsyncDisposable
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
         await Expect(window.Page.Locator(".session__user")).ToHaveTextAsync(name);
         return window;
+    }
+
+    public async Task PutAsRootAsync(string key, string value)
+    {
+        using HttpClient http = new() { BaseAddress = _node.Address };
+        http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes($"root:{Password}")));
+        using StringContent content = new(value);
+        using HttpResponseMessage answer = await http.PutAsync("/api/v1/keys/" + key, content, TestContext.Current.CancellationToken);
+        answer.EnsureSuccessStatusCode();
     }
 
     /// <summary>Opens a page, waits until it has loaded its data, and returns all of its markup.</summary>
