@@ -72,6 +72,9 @@ internal sealed record DashboardsOptions
     /// <summary>Puts a second while lateness is measured.</summary>
     public required int LatenessPutRate { get; init; }
 
+    /// <summary>Keys that are written before lateness is measured.</summary>
+    public required int LatenessKeys { get; init; }
+
     /// <summary>Numbers of clients for the loads without a fixed rate.</summary>
     public required IReadOnlyList<int> Clients { get; init; }
 
@@ -115,6 +118,7 @@ internal sealed record DashboardsOptions
                 : AllParts.Contains(part) ? [part]
                 : throw new UsageException($"--part is all or one of {string.Join(", ", AllParts)}, not '{part}'"),
             LatenessPutRate = flags.Number("lateness-rate", 100, 1, 10_000),
+            LatenessKeys = flags.Number("lateness-keys", 0, 0, 10_000_000),
             Clients = flags.Text("clients") is null ? [16, 256] : [.. flags.Text("clients")!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(ClientsOf)],
             PacedRate = flags.Quantity("paced", 2000),
             Rounds = flags.Number("rounds", quick ? 2 : 5, 1, 100),

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf;
 using WebEtcd.Bench.Circuits;
+using WebEtcd.Bench.Cli;
 using WebEtcd.Bench.Compare;
 using WebEtcd.Bench.Measuring;
 using WebEtcd.Bench.Scenarios;
@@ -8,9 +9,10 @@ using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Bench.Dashboards;
 
-/// <summary>Measures the time from a put until the Changes and the Keys page show it, with one and with many open dashboards.</summary>
+/// <summary>Measures the time from a put until the Overview, the Changes and the Keys page show it, with one and with many open dashboards.</summary>
 internal static class LatenessPart
 {
+    private const string OverviewPage = "/ui";
     private const string ChangesPage = "/ui/changes";
     private const string KeysPage = $"/ui/keys?prefix={ShownMarks.Folder}";
 
@@ -24,10 +26,10 @@ internal static class LatenessPart
 
     public static async Task RunAsync(DashboardsOptions options)
     {
-        string[] mixed = ["/ui", "/ui/metrics", ChangesPage, "/ui/raft", KeysPage];
+        string[] mixed = [OverviewPage, "/ui/metrics", ChangesPage, "/ui/raft", KeysPage];
         (int Count, string[] Routes)[] cases = options.Route is { } route
             ? [(options.Pages, [route == "keys" ? KeysPage : PageRoutes.AddressFor(0, route)])]
-            : [(1, [ChangesPage]), (1, [KeysPage]), (options.Pages, mixed)];
+            : [(1, [OverviewPage]), (1, [ChangesPage]), (1, [KeysPage]), (options.Pages, mixed)];
         List<string[]> lines = [];
         foreach ((int count, string[] routes) in cases)
         {
@@ -45,6 +47,10 @@ internal static class LatenessPart
     {
         using var directory = new ScratchDirectory(options.Directory);
         using ServerProcess server = await ServerProcess.StartAsync(command, directory.Data);
+        if (options.LatenessKeys > 0)
+        {
+            await Measurement.PreloadAsync(server.Endpoint, new LoadOptions { Load = LoadKind.Put, Server = server.Endpoint, Keys = options.LatenessKeys });
+        }
         using HttpClient http = server.CreateHttpClient();
         using GrpcCaller caller = await GrpcCaller.ConnectAsync(server.Endpoint);
         await caller.CallAsync("/etcdserverpb.KV/Put", PutOf($"{ShownMarks.Folder}other"), PutResponse.Parser);
@@ -80,6 +86,7 @@ internal static class LatenessPart
 
     private static string? NameOf(string route) =>
         route == KeysPage ? "Keys"
+        : route == OverviewPage ? "Overview"
         : route == ChangesPage || route.StartsWith("/ui/watch?", StringComparison.Ordinal) ? "Changes"
         : null;
 
