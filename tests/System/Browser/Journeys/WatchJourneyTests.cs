@@ -13,6 +13,24 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
     private readonly string _folder = $"/watched-{Guid.NewGuid():N}/";
 
     [Fact]
+    public async Task A_heartbeat_is_one_row_that_opens_to_its_puts()
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui/changes");
+        for (int i = 0; i < 4; i++)
+        {
+            await node.PutAsync("services/web-1", "10.0.0.7");
+        }
+
+        ILocator rows = window.Page.Locator(".change__key");
+        await Assertions.Expect(rows).ToContainTextAsync(["3 updates", "create"]);
+        await rows.First.ClickAsync();
+        await Assertions.Expect(window.Page.Locator(".change--part")).ToHaveCountAsync(3);
+        await window.AssertCleanInBothThemesAsync("an opened fold");
+    }
+
+    [Fact]
     public async Task Changes_appear_as_they_happen()
     {
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
