@@ -137,7 +137,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     [InlineData(0, 0, "no recent sync")]
     public void A_line_shows_no_old_sync_time(int runningMs, int recentSyncs, string text)
     {
-        TimeSpan running = TimeSpan.FromMilliseconds(runningMs);
+        var running = TimeSpan.FromMilliseconds(runningMs);
         Change(1, member => member with { Storage = member.Storage with { RunningSync = running, RecentSyncCount = recentSyncs } });
         Assert.Equal(text, Texts(Open(), ".wal-line__sync")[0]);
     }
