@@ -2,11 +2,13 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Pages.Storage;
 using WebEtcd.Dashboard.Pages.Traces;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Security;
@@ -37,13 +39,23 @@ public sealed class RootRoleChangeTests : IAsyncDisposable
     [Fact]
     public Task Trace_has_its_form() => AssertFollowsAsync<TracePage>("/ui/trace", "trace-key");
 
+    [Fact]
+    public Task A_finding_names_its_keys()
+    {
+        Finding finding = new(FindingLevel.Warning, FindingCodes.BrowserNames, "", "", "") { Names = "secret/" };
+        return AssertFollowsAsync(() => _context.Render<FindingNames>(names => names.Add(component => component.Finding, finding)), "secret/");
+    }
+
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
-    private async Task AssertFollowsAsync<TPage>(string address, string forRoot)
+    private Task AssertFollowsAsync<TPage>(string address, string forRoot)
+        where TPage : IComponent => AssertFollowsAsync(() => _context.Open<TPage>(address), forRoot);
+
+    private async Task AssertFollowsAsync<TPage>(Func<IRenderedComponent<TPage>> open, string forRoot)
         where TPage : IComponent
     {
         _callers.AllAreRoot = false;
-        IRenderedComponent<TPage> page = _context.Open<TPage>(address);
+        IRenderedComponent<TPage> page = open();
         Assert.DoesNotContain(forRoot, page.Markup, StringComparison.Ordinal);
         foreach (bool isRoot in new[] { true, false })
         {
