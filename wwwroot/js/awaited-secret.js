@@ -49,6 +49,10 @@
   window.addEventListener("keydown", (event) => event.key === "Escape" && isKeptOpen() && refuse(event), true);
   window.addEventListener("cancel", (event) => event.target === awaited?.dialog && isKeptOpen() && refuse(event), true);
   window.addEventListener("click", (event) => event.target.closest?.("[data-kept-open] :is(a, button)") && refuse(event), true);
+  // Back cannot be refused, and may close the dialog even after its answer has arrived.
+  const warn = () => isKeptOpen() && webetcdMessages.say(awaited.note.textContent.trim());
+  window.addEventListener("popstate", warn);
+  window.addEventListener("close", (event) => event.target === awaited?.dialog && warn(), true);
   // A submit that has never left the browser has created nothing, and actions.js says so.
   document.addEventListener("webetcd:down", () => isKeptOpen() && release({ isKnown: webetcdActions.shownLoss() === "not-sent" }));
 })();

@@ -8,6 +8,9 @@ namespace WebEtcd.Dashboard.Streams;
 /// <param name="closed">Canceled when the component that made the request leaves the page.</param>
 internal sealed class PendingNavigation(IJSRuntime script, string origin, RequestSequence.Request request, CancellationToken closed)
 {
+    /// <summary>Whether the component has made no later request.</summary>
+    public bool IsLatest => request.IsLatest;
+
     /// <summary>The browser compares the addresses, because the node learns of a click on a link only later.</summary>
     public void NavigateTo(string link, bool replace = false)
     {

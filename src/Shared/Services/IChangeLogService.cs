@@ -68,6 +68,9 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
 
     /// <summary>Whether to set <see cref="ChangeListPage.HasHiddenChanges"/>, which may take a second pass. Only without a prefix.</summary>
     public bool DetectsHiddenChanges { get; init; }
+
+    /// <summary>Whether to set <see cref="RecordedChange.IsAlone"/>, which may take one more read for each update.</summary>
+    public bool DetectsTransactions { get; init; }
 }
 
 /// <summary>A page of changes.</summary>
@@ -110,7 +113,11 @@ public readonly record struct ChangePlace(long Revision, int Ordinal) : ICompara
 /// <summary>A change of a key.</summary>
 /// <param name="Place">Position in the history. Changes with the same revision belong to one transaction.</param>
 /// <param name="Origin">Time and origin; null if unknown.</param>
-public sealed record RecordedChange(ReadOnlyMemory<byte> Key, ChangePlace Place, ChangeKind Kind, ChangeOrigin? Origin);
+public sealed record RecordedChange(ReadOnlyMemory<byte> Key, ChangePlace Place, ChangeKind Kind, ChangeOrigin? Origin)
+{
+    /// <summary>Whether this is known to be an update whose transaction has changed no other key, listed or not.</summary>
+    public bool IsAlone { get; init; }
+}
 
 /// <summary>The revision that was current at a time. The result is certain if <paramref name="Revision"/> equals <paramref name="Last"/>.</summary>
 /// <param name="Revision">The last revision that is known to exist at that time; 0 for none.</param>

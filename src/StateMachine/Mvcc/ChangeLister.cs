@@ -47,7 +47,7 @@ internal sealed class ChangeLister(MvccStore store)
         long compacted = Math.Max(0, store.CompactedRevision);
         List<FoundChange> found = selector.Finish();
         ChangePlace? next = found.Count > query.Limit ? found[query.Limit - 1].Place : null;
-        return new ChangeListPage(Describe(found.Take(query.Limit), query.Origin), next, compacted, current)
+        return new ChangeListPage(Describe(found.Take(query.Limit), query), next, compacted, current)
         {
             IsPartial = readable is not null,
             ReachesCompacted = ReachesCompacted(query, compacted),
@@ -96,7 +96,7 @@ internal sealed class ChangeLister(MvccStore store)
         return (Math.Max(1, first), query.UntilMs is { } until ? Math.Min(last, store.Origins.RevisionAt(until)) : last);
     }
 
-    private List<RecordedChange> Describe(IEnumerable<FoundChange> found, OriginFilter filter)
+    private List<RecordedChange> Describe(IEnumerable<FoundChange> found, ChangesQuery query)
     {
         var origins = new OriginCursor(store.Origins);
         List<RecordedChange> changes = [];
@@ -104,14 +104,21 @@ internal sealed class ChangeLister(MvccStore store)
         {
             // A compaction during the pass may have removed the origin that matched.
             ChangeOrigin? origin = origins.Find(change.Place.Revision);
-            if (filter.Fits(origin))
+            if (query.Origin.Fits(origin))
             {
-                changes.Add(new RecordedChange(change.Key, change.Place, change.ReadKind(store), origin));
+                ChangeKind kind = change.ReadKind(store);
+                bool isAfterOther = changes is [.., { } newer] && newer.Place.Revision == change.Place.Revision;
+                bool isAlone = query.DetectsTransactions && kind == ChangeKind.Updated && !isAfterOther && IsAlone(change.Place);
+                changes.Add(new RecordedChange(change.Key, change.Place, kind, origin) { IsAlone = isAlone });
             }
         }
 
         return changes;
     }
+
+    /// <summary>A compaction may have deleted the other records of the revision, so it is checked after the read.</summary>
+    private bool IsAlone(ChangePlace place) =>
+        place.Ordinal == 0 && !store.Store.TryRead(new Revision(place.Revision, 1), out _) && place.Revision > store.CompactedRevision;
 
     private static IntervalSet KeysOf(ChangesQuery query)
     {

@@ -25,6 +25,7 @@ internal sealed class LatchedDisk(IDisk inner, FailureLatch latch, SpaceReserve?
         return new LatchedDiskFile(file!, latch, reserve);
     }
 
+    /// <summary>Opens the file for writing too, so that it is guarded like the other files of a running node.</summary>
     public IDiskFile OpenToRead(string path) => Open(path, DiskOpenMode.Existing);
 
     /// <summary>Creates an optional file. Returns null if the disk is full.</summary>

@@ -3,11 +3,13 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Overview;
+using WebEtcd.Dashboard.Pages.Settings;
 using WebEtcd.Dashboard.Pages.Storage;
 using WebEtcd.Dashboard.Pages.Traces;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
@@ -37,6 +39,13 @@ public sealed class RootRoleChangeTests : IAsyncDisposable
     public Task Keys_offers_to_share() => AssertFollowsAsync<KeysPage>("/ui/keys", "Share…");
 
     [Fact]
+    public Task Settings_lists_the_flags()
+    {
+        _context.Settings.Refusal = EtcdErrors.PermissionDenied;
+        return AssertFollowsAsync<SettingsPage>("/ui/settings", "listen-client-urls");
+    }
+
+    [Fact]
     public Task Trace_has_its_form() => AssertFollowsAsync<TracePage>("/ui/trace", "trace-key");
 
     [Fact]
@@ -61,6 +70,7 @@ public sealed class RootRoleChangeTests : IAsyncDisposable
         {
             // The menu reads the rights in this way.
             _callers.AllAreRoot = isRoot;
+            _context.Settings.Refusal = isRoot ? null : EtcdErrors.PermissionDenied;
             await page.InvokeAsync(() => _context.Services.GetRequiredService<PageUser>().Rights = PageRights.All with { IsRoot = isRoot });
             page.WaitForAssertion(() => Assert.Equal(isRoot, page.Markup.Contains(forRoot, StringComparison.Ordinal)));
         }

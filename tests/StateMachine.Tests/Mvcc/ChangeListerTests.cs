@@ -27,6 +27,22 @@ public sealed class ChangeListerTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_update_is_alone_only_if_its_transaction_has_changed_no_unlisted_key(bool detects)
+    {
+        _machine.Put("a");
+        _machine.Put("a");
+        _machine.Txn(new TxnRequest { Success = { PutOf("a"), PutOf("b") } });
+        _machine.Txn(new TxnRequest { Success = { PutOf("b"), PutOf("a") } });
+
+        var query = new ChangesQuery("a"u8.ToArray(), 10) { DetectsTransactions = detects };
+        Assert.Equal([false, false, detects, false], List(query).Select(change => change.IsAlone));
+
+        static RequestOp PutOf(string key) => new() { RequestPut = new PutRequest { Key = ByteString.CopyFromUtf8(key) } };
+    }
+
+    [Theory]
     [InlineData(3)]
     [InlineData(ChangeLister.MaxChangesPerLock)]
     [InlineData(ChangeLister.MaxChangesPerLock + 50)]

@@ -46,7 +46,7 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
         {
             RecordedChange[] all = [.. store.Since(0)
                 .GroupBy(item => item.Kv.ModRevision)
-                .SelectMany(group => group.Select((item, place) => Of(item, place)))
+                .SelectMany(group => group.Select((item, place) => Of(item, place) with { IsAlone = query.DetectsTransactions && group.Count() == 1 }))
                 .Where(change => change.Key.Span.StartsWith(query.Prefix.Span) && change.Key.Span.IndexOf(query.Contains.Span) >= 0 && Fits(change, query))
                 .OrderByDescending(change => change.Place)];
             RecordedChange[] page = [.. all.Take(query.Limit)];

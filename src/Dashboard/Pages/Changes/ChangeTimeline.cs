@@ -121,7 +121,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             }
 
             ChangeRows rows = new(changes, foldsRuns: address.Run is null);
-            (ChangeListPage page, bool startsAtOpenChange) = await ListAsync(rows, query, address.Open, call);
+            (ChangeListPage page, bool startsAtOpenChange) = await ListAsync(rows, query with { DetectsTransactions = true }, address.Open, call);
             if (load != _lastLoad)
             {
                 return;

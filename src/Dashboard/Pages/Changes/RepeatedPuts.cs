@@ -41,9 +41,9 @@ internal static class RepeatedPuts
         && newer.Changes[0].Key.Span.SequenceEqual(older.Changes[0].Key.Span)
         && HaveSameAuthor(newer.Origin, older.Origin);
 
-    // A change with a later ordinal belongs to a transaction of several keys, even if a filter hides the others.
+    // A filter, or the permissions of the user, may hide the other changes of a transaction.
     private static long? RepeatedRevisionOf(ChangeGroup group, IReadOnlyDictionary<ChangePlace, ChangeDetail> details) =>
-        group is { Run: null, Note: null, Changes: [{ Place.Ordinal: 0 } only] } ? details.GetValueOrDefault(only.Place)?.RepeatedRevision : null;
+        group is { Run: null, Note: null, Changes: [{ IsAlone: true } only] } ? details.GetValueOrDefault(only.Place)?.RepeatedRevision : null;
 
     private static bool HaveSameAuthor(ChangeOrigin? newer, ChangeOrigin? older) =>
         newer is not null && older is not null && newer with { TimeMs = older.TimeMs } == older;

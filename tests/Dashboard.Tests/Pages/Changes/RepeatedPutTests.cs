@@ -131,6 +131,7 @@ public sealed class RepeatedPutTests : IAsyncDisposable
 
     [Theory]
     [InlineData("")]
+    [InlineData("key=first")]
     [InlineData("key=second")]
     public void Transactions_of_several_keys_keep_their_rows(string filter)
     {

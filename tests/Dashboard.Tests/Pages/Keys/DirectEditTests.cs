@@ -62,6 +62,29 @@ public sealed class DirectEditTests : IAsyncDisposable
         Assert.DoesNotContain(Note, field.Page.Markup, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public async Task A_saved_value_shows_at_once_but_moves_no_row_while_the_next_field_is_open(bool opensNext, int rowCount)
+    {
+        _context.Store.Put("/a/limit", "10");
+        RowField field = Edit();
+        await field.SetOpenAsync(true);
+        _context.Store.Put("/a/first", "1");
+        field.Page.WaitForAssertion(() => Assert.Contains("Paused", field.Page.Find(".keys__foot").TextContent, StringComparison.Ordinal));
+
+        await field.Page.InvokeAsync(() =>
+        {
+            UnsavedRows rows = field.Page.FindComponent<UnsavedRows>().Instance;
+            rows.SetFieldOpen(opensNext);
+            return rows.Save(field.Key, "4711", field.Revision);
+        });
+
+        field.Page.WaitForAssertion(() => Assert.Contains("4711", field.Page.Find("table").TextContent, StringComparison.Ordinal));
+        Assert.Equal(rowCount, field.Page.FindAll(".entry").Count);
+        Assert.Equal(opensNext, field.Page.Find(".keys__foot").TextContent.Contains("Paused", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task An_unchanged_value_is_neither_written_nor_listed()
     {

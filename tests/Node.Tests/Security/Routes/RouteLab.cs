@@ -63,7 +63,7 @@ public sealed class RouteLab : IAsyncLifetime
     internal static async Task<CallContext> LoginAsync(ListeningNode node, Caller caller) =>
         caller == Caller.Anonymous ? CallContext.None : await AuthNode.Of(node.Services).LoginAsync(NameOf(caller), Password);
 
-    /// <summary>Describes what a refused call must not change. Each change of a user or a role raises the auth revision.</summary>
+    /// <summary>Describes what a refused call must not change on the main node. Each change of a user or a role raises the auth revision.</summary>
     internal string DescribeState()
     {
         EtcdStateMachine machine = Node.Runtime.State.Machine;

@@ -58,6 +58,9 @@ public sealed class FolderListing(IKeyBrowserService browser, TimeProvider time)
     /// <summary>Whether the folder is read again after every change of the store; false if the last read was too slow for that.</summary>
     public bool FollowsChanges { get; private set; } = true;
 
+    /// <summary>Whether the rows must keep their positions. It is asked when a read ends.</summary>
+    public Func<bool> HoldsRows { get; init; } = static () => false;
+
     /// <summary>Whether keys of the folder have changed since they were read. Only known for a folder that does not follow changes.</summary>
     public bool HasChanged { get; private set; }
 
@@ -159,7 +162,15 @@ public sealed class FolderListing(IKeyBrowserService browser, TimeProvider time)
             {
                 ReadPosition position = await FillAsync(address, entries, new ReadPosition(PageCursor.Decode(address.Cursor), address.Revision), maxRows, timeLimit, call);
                 Error = null;
-                SetRows(address, entries, position, startedAt, isContinued: false);
+                if (HoldsRows() && _entries is not null)
+                {
+                    UpdateRows(entries, startedAt);
+                }
+                else
+                {
+                    SetRows(address, entries, position, startedAt, isContinued: false);
+                }
+
                 return;
             }
             catch (EtcdException e) when (address.Revision != 0 || e.Error != EtcdErrors.Compacted || attempt == MaxAttempts)
@@ -187,6 +198,15 @@ public sealed class FolderListing(IKeyBrowserService browser, TimeProvider time)
         }
         while (position.Cursor is not null && entries.Count < maxRows && (timeLimit == Timeout.InfiniteTimeSpan || time.GetElapsedTime(startedAt) < timeLimit));
         return position;
+    }
+
+    /// <summary>Gives the rows their new values, but adds, removes and moves none. The revision stays, so the folder is read again later.</summary>
+    private void UpdateRows(List<FolderEntry> entries, long startedAt)
+    {
+        var newer = entries.Where(entry => !entry.IsFolder).ToDictionary(entry => KeyText.Format(entry.Name));
+        FolderEntry Update(FolderEntry row) => row.IsFolder ? row : newer.GetValueOrDefault(KeyText.Format(row.Name), row);
+        (_entries, Rows) = (_entries!.ConvertAll(Update), [.. Rows!.Select(Update)]);
+        _timing.End(startedAt);
     }
 
     private void SetRows(KeysAddress address, List<FolderEntry> entries, ReadPosition position, long startedAt, bool isContinued)

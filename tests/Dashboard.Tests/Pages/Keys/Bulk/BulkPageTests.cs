@@ -38,6 +38,7 @@ public sealed class BulkPageTests : IAsyncDisposable
         Choose(page, "Import…");
         page.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromText("x: new\ny: {z: 1}\n", "saved.yaml"));
         page.WaitForAssertion(() => Assert.Equal("Import 1 key", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);
+        Assert.Contains("From saved.yaml", page.FindAll(".bulk__subject").Select(subject => subject.TextContent));
         Assert.Equal(["1 new", "1 exists, kept"], page.FindAll(".bulk__fates .button").Select(button => button.TextContent));
         page.Find("input[name=bulk-overwrite]").Change(true);
         page.WaitForAssertion(() => Assert.Equal("Import 2 keys", page.Find(".bulk__run .button").TextContent), DashboardContext.Patience);

@@ -59,6 +59,22 @@ public sealed class AwaitedSecretJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task Leaving_the_page_before_the_answer_says_that_the_token_may_exist()
+    {
+        await using RealNode node = await RealNode.StartAsync("--bcrypt-cost=4");
+        await using CutPage cut = await OpenDialogAsync(node, "token-name");
+        await cut.Page.EvaluateAsync(
+            "{ const dialog = location.href; history.replaceState(null, '', '/ui/keys'); history.pushState(null, '', dialog); }");
+        await SubmitAsync(cut, "token-name", "deploy");
+
+        await cut.Page.EvaluateAsync("history.back()");
+        await cut.Page.WaitForURLAsync(url => !url.Contains("token", StringComparison.Ordinal));
+        await cut.Page.EvaluateAsync("deliver()");
+
+        await Expect(cut.Note).ToContainTextAsync("The token may exist.");
+    }
+
+    [Fact]
     public async Task An_error_lets_the_dialog_close()
     {
         await using RealNode node = await RealNode.StartAsync("--bcrypt-cost=4");
