@@ -68,9 +68,10 @@ public sealed class AwaitedSecretJourneyTests(ChromiumFixture chromium)
         await SubmitAsync(cut, "token-name", "deploy");
 
         await cut.Page.EvaluateAsync("history.back()");
-        await cut.Page.WaitForURLAsync(url => !url.Contains("token", StringComparison.Ordinal));
+        await Expect(cut.Note).ToContainTextAsync("The token may exist.");
         await cut.Page.EvaluateAsync("deliver()");
 
+        await Expect(cut.Page.Locator("dialog[open]")).ToHaveCountAsync(0);
         await Expect(cut.Note).ToContainTextAsync("The token may exist.");
     }
 
