@@ -86,7 +86,9 @@ internal sealed class RestorePointFinder(
     {
         FileVerdict first = reader.Failures.OrderBy(verdict => verdict.Kind != Verdict.NotRead).First();
         CoveredPeriod? before = reader.UsablePeriodsOf(chain).LastOrDefault(period => period.End.TimeMs <= timeMs);
-        return first.Kind == Verdict.OtherKey ? first.Problem : $"{RouteText.Explain(first)} {RouteText.DescribeLastState(before?.End, "all later changes")}";
+        string lastState = RouteText.DescribeLastState(before?.End, "all later changes");
+        string doubt = before is null ? "" : " Those files were not all read; 'webetcd snapshot list --check all' verifies them.";
+        return first.Kind == Verdict.OtherKey ? first.Problem : $"{RouteText.Explain(first)} {lastState}{doubt}";
     }
 
     private async Task<RestorePlan?> PlanTimeAsync(BackupChain chain, long timeMs, CancellationToken cancellation)

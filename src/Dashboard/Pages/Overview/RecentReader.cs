@@ -6,7 +6,7 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Overview;
 
-/// <summary>Reads the keys that were changed last. Each key is listed once, so that a key that changes all the time does not displace the others.</summary>
+/// <summary>Reads the keys of the last changes. Each key is listed once, so that a key that changes often leaves room for others.</summary>
 internal sealed class RecentReader(IChangeLogService changes, ValueHistory values)
 {
     private const int MaxRows = 6;

@@ -115,6 +115,17 @@ public sealed class LiveScreenTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_deletion_differs_from_a_creation_by_more_than_its_colour()
+    {
+        _context.Store.Put("/created", "on");
+        _context.Store.Put("/deleted", "on");
+        _context.Store.Delete("/deleted");
+
+        string[] rows = Texts(Open(), ".recent__what");
+        Assert.Equal([true, false], rows[..2].Select(text => text.StartsWith("delete", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void Each_member_has_a_line_for_its_WAL_and_a_silent_one_shows_no_figures()
     {
         const string Figures = "128 MiB in 2 segments, 16 MiB used in the newest sync p99 3.10 ms "
