@@ -105,6 +105,7 @@ public sealed class MovingOnTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Refusals_do_not_lead_back_to_a_silent_member()
     {
         await using ScriptedMember third = await ScriptedMember.StartAsync();

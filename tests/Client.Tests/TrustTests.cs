@@ -11,6 +11,7 @@ public sealed class TrustTests
     public static TheoryData<string> Cases => [.. TrustCase.Names];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Cases))]
     public async Task The_client_verifies_its_server(string name)
     {

@@ -16,6 +16,7 @@ public sealed class NativeCodeTests
 
     /// <summary>Blazor converts the text of a field to an enumeration with a generic method.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Enumerations_that_fields_are_bound_to_are_named() => Assert.Equal(
         Lines(TypesOfCalls(nameof(EventCallbackFactoryBinderExtensions.CreateBinder)).Where(type => type.IsEnum).Select(type => $"{type.FullName}, {type.Assembly.GetName().Name}")),
         Lines(Names.Descendants().Where(element => element.Name.LocalName == "GenericArgument").Select(NameOf)));

@@ -18,6 +18,7 @@ public sealed class AddressCacheTests
     private readonly SimulatedDisk _disk = new();
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1)]
     [InlineData(Outline.LogBytesPerByte)]
     public void Addresses_are_known_after_appends_a_compaction_and_a_start(int logBytesPerOutlineByte)

@@ -38,6 +38,7 @@ public sealed class CheckpointRuleTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Before_a_snapshot_is_sent_a_checkpoint_is_taken_if_the_last_one_is_far_behind()
     {
         using NodeStorage storage = _member.Open(Options(checkpointEntries: 0, catchUp: 0));
@@ -99,6 +100,7 @@ public sealed class CheckpointRuleTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(7)]
     [InlineData(8)]
     [InlineData(9)]
@@ -179,6 +181,7 @@ public sealed class CheckpointRuleTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, 1, 30)]
     [InlineData(256 << 10, 1, 120)]
     [InlineData(256 << 10, 1400, 30)]

@@ -75,6 +75,7 @@ public sealed class ChurnTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_store_whose_deleted_keys_exceed_the_memory_starts_within_it_and_is_purged()
     {
         using var world = new ChurnWorld();
@@ -135,6 +136,7 @@ public sealed class ChurnTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_disk_that_fills_after_the_last_compaction_causes_a_purge()
     {
         using var world = new ChurnWorld();
@@ -191,6 +193,7 @@ public sealed class ChurnTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(10)]
     [InlineData(1500)]
     public void A_value_that_was_moved_behind_its_deletion_does_not_return_after_a_crash_at_any_step(int nameBytes)

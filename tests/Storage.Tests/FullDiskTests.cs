@@ -11,6 +11,7 @@ namespace WebEtcd.Storage.Tests;
 public sealed class FullDiskTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_operation_without_room_stops_nothing_unless_it_was_a_sync()
     {
         const int Seed = 43;

@@ -134,6 +134,7 @@ public sealed class GentleDiskUseTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Space_that_was_pinned_is_freed_in_steps_too()
     {
         using RevisionStore store = Open();

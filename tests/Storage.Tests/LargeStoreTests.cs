@@ -125,6 +125,7 @@ public sealed class LargeStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Comparisons_return_to_old_files_however_fast_new_ones_are_written()
     {
         for (int comparison = 0; comparison < 4; comparison++)
@@ -146,6 +147,7 @@ public sealed class LargeStoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_hash_for_a_client_verifies_all_values()
     {
         DamageAValue();

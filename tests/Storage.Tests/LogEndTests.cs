@@ -52,6 +52,7 @@ public sealed class LogEndTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void No_crash_looks_like_a_cut_and_its_incomplete_write_is_named()
     {
         int incompleteWrites = 0;

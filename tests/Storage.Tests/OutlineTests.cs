@@ -43,6 +43,7 @@ public sealed class OutlineTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public void A_live_record_that_has_become_zeros_is_neither_missed_nor_dropped_in_silence(bool compacts)
@@ -84,6 +85,7 @@ public sealed class OutlineTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_damaged_or_incomplete_outline_is_made_again()
     {
         (SimulatedDisk disk, CheckpointRange cut) = Write(valueBytes: 2000);
@@ -175,6 +177,7 @@ public sealed class OutlineTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_outline_is_deleted_with_its_file_also_if_an_older_release_deleted_only_the_file()
     {
         (SimulatedDisk disk, CheckpointRange cut) = Write(valueBytes: 2000);

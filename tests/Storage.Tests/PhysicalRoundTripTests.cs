@@ -16,6 +16,7 @@ public sealed class PhysicalRoundTripTests : IDisposable
     private readonly NullObserver _observer = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Entries_and_checkpoints_survive_a_restart()
     {
         var entries = Enumerable.Range(1, 5000).Select(i => new Entry(1 + (ulong)i / 1000, (ulong)i, EntryType.Normal, new byte[i % 700])).ToList();

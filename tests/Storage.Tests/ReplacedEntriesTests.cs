@@ -11,6 +11,7 @@ public sealed class ReplacedEntriesTests
     private static readonly HardState NewState = new(2, 0, 3);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void No_crash_makes_a_replaced_entry_count_as_committed()
     {
         int incompleteBatches = 0;

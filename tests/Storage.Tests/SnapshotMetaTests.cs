@@ -42,6 +42,7 @@ public sealed class SnapshotMetaTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_switch_that_was_cut_short_between_the_slots_is_finished_by_the_next_start()
     {
         int cutShort = 0;

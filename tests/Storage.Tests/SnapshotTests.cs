@@ -49,6 +49,7 @@ public sealed class SnapshotTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public void A_visitor_receives_each_record_once_while_the_snapshot_arrives(bool inline)

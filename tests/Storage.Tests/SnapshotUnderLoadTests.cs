@@ -47,6 +47,7 @@ public sealed class SnapshotUnderLoadTests : IDisposable
     }
 
     [Theory(Timeout = 180_000)]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1)]
     [InlineData(2)]
     public async Task No_reader_sees_a_state_that_never_existed(int seed)

@@ -43,6 +43,7 @@ public sealed class WalDamageTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_log_that_ends_anywhere_within_its_last_unacknowledged_batch_is_a_torn_tail_or_damage_but_never_a_wrong_log()
     {
         var log = LogImage.Write(s_geometry, 20 << 10, seed: 7);
@@ -78,6 +79,7 @@ public sealed class WalDamageTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Any_subset_of_the_sectors_of_an_unacknowledged_batch_is_a_torn_tail()
     {
         for (int seed = 0; seed < 300; seed++)

@@ -13,6 +13,7 @@ public sealed class WalViewTests
     private ulong _last;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

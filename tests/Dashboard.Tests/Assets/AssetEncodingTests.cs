@@ -9,6 +9,7 @@ public sealed class AssetEncodingTests
     private static readonly Asset Styles = new AssetStore().All.Single(asset => asset.Path == "css/page.css");
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("gzip, deflate", "gzip")]
     [InlineData("gzip, deflate, br, zstd", "br")]
     [InlineData("br;q=0, GZIP", "gzip")]

@@ -26,6 +26,7 @@ public sealed class CurlButtonTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("prefix=app/", "keys/app/?prefix&delimiter=/&limit=1000", "whole values")]
     [InlineData("prefix=app/&rev=2", "keys/app/?prefix&delimiter=/&limit=1000&revision=2", "replaces the revision")]
     [InlineData("prefix=/registry/pods/", "keys?key=/registry/pods/&prefix&delimiter=/&limit=1000", "whole values")]

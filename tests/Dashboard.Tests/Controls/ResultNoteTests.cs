@@ -26,6 +26,7 @@ public sealed class ResultNoteTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_refused_save_stays_beside_its_button_after_the_key_is_read_again()
     {
         IRenderedComponent<KeysPage> page = OpenKey();

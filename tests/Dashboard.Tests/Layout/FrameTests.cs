@@ -14,6 +14,7 @@ namespace WebEtcd.Dashboard.Tests.Layout;
 public sealed class FrameTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_frame_renders_only_when_its_content_changes()
     {
         await using DashboardContext context = new(members: 3);
@@ -44,6 +45,7 @@ public sealed class FrameTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Keys_and_changes_are_not_called_live_without_a_quorum()
     {
         await using DashboardContext context = new(members: 3);

@@ -26,6 +26,7 @@ public sealed class NavigationTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("ui?events=all", "Overview", "")]
     [InlineData("ui/keys?prefix=/app/", "Keys", "[Browse] Transaction")]
     [InlineData("ui/copy?from=/a/", "Keys", "[Browse] Transaction")]

@@ -26,6 +26,7 @@ public sealed class PaletteTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("compaction", "Storage")]
     [InlineData("mvcc", "Changes")]
     [InlineData("linearizable", "Trace a request")]

@@ -66,6 +66,7 @@ public sealed class BackupTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, "read-only")]
     [InlineData(false, "--ui-mask-prefix")]
     public async Task A_restricted_dashboard_refuses_backups(bool isReadOnly, string reason)

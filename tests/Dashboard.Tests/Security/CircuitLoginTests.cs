@@ -9,6 +9,7 @@ public sealed class CircuitLoginTests
     private const string Negotiation = "/_blazor/negotiate?negotiateVersion=1";
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("POST", Negotiation, null)]
     [InlineData("POST", Negotiation, "expired")]
     [InlineData("POST", "/_BLAZOR/negotiate?negotiateVersion=1", null)]

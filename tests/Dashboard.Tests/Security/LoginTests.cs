@@ -22,6 +22,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task After_the_login_the_requested_page_opens()
     {
         await using PageHost host = await PageHost.StartAsync();
@@ -41,6 +42,7 @@ public sealed class LoginTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("//evil")]
     [InlineData("/ui/../x")]
     [InlineData("https://evil/ui")]
@@ -56,6 +58,7 @@ public sealed class LoginTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(null, "none")]
     [InlineData("signed-out", "none")]
     [InlineData("expired", "ended")]
@@ -81,6 +84,7 @@ public sealed class LoginTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("root", 0, false, true)]
     [InlineData("root", 0, true, false)]
     [InlineData("root", 60, false, false)]

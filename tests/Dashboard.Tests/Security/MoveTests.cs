@@ -28,6 +28,7 @@ public sealed class MoveTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("http://localhost:2379", "", true)]
     [InlineData("http://evil.example", "", false)]
     [InlineData("http://evil.example", "ticket-1", false)]
@@ -44,6 +45,7 @@ public sealed class MoveTests
 
     /// <summary>A user of the cluster can get a ticket for a site of their own. It must neither sign in visitors of that site nor give them text to save.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_ticket_of_an_unknown_site_does_not_sign_in_and_its_text_returns_only_for_its_own_user()
     {
         await using PageHost host = await StartAsync();
@@ -65,6 +67,7 @@ public sealed class MoveTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("//evil.example")]
     [InlineData("https://evil.example/ui/keys")]
     [InlineData("/ui/logout")]
@@ -76,6 +79,7 @@ public sealed class MoveTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("ticket-1", "token-0", "token-0")]
     [InlineData("ticket-1", "token-1", null)]
     [InlineData("unknown", "token-0", null)]

@@ -30,15 +30,19 @@ public sealed class RootRoleChangeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public Task Storage_names_the_backup_location() => AssertFollowsAsync<StoragePage>("/ui/storage", Location);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public Task Restore_lists_the_backups() => AssertFollowsAsync<KeysPage>("/ui/restore?backup=1", Location);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public Task Keys_offers_to_share() => AssertFollowsAsync<KeysPage>("/ui/keys", "Share…");
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public Task Settings_lists_the_flags()
     {
         _context.Settings.Refusal = EtcdErrors.PermissionDenied;
@@ -46,9 +50,11 @@ public sealed class RootRoleChangeTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public Task Trace_has_its_form() => AssertFollowsAsync<TracePage>("/ui/trace", "trace-key");
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public Task A_finding_names_its_keys()
     {
         Finding finding = new(FindingLevel.Warning, FindingCodes.BrowserNames, "", "", "") { Names = "secret/" };

@@ -36,6 +36,7 @@ public sealed class LiveComponentTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_update_renders_a_component_only_if_it_asks_for_that()
     {
         await using DashboardContext context = new();

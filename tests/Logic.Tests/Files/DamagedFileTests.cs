@@ -38,6 +38,7 @@ public sealed class DamagedFileTests
     ];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("a.yaml", Yaml)]
     [InlineData("a.json", """/* c */ {"a": {"b": 1.5, "c": null, "d": [1, {"e": "\u00e9"}]}, "f": "!!binary /w==",}""")]
     [InlineData("a.json", """{"header":{"cluster_id":1},"kvs":[{"key":"YQ==","value":"MQ=="},{"key":"Yg=="}],"count":2}""")]
@@ -69,6 +70,7 @@ public sealed class DamagedFileTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("[")]
     [InlineData("{a: ")]
     [InlineData("- ")]

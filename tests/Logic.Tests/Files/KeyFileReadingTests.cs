@@ -168,6 +168,7 @@ public sealed class KeyFileReadingTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("a.json", 2_200_000)]
     [InlineData("a.yaml", 600_000)]
     public void A_list_of_countless_short_items_is_refused_before_it_fills_the_memory(string name, int items)

@@ -25,6 +25,7 @@ public sealed class SecretsTests
     private static readonly HashSet<string> Names = ["key", "range_end", "name", "user", "role", "peerURLs", "version"];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task No_secret_is_written()
     {
         await using AuditedNode audited = await AuditedNode.StartAsync("--audit-log-reads");

@@ -82,6 +82,7 @@ public sealed class AbsenceRulesTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_backup_before_the_newest_is_kept_while_a_listing_shows_no_base()
     {
         var place = new ListedFiles();

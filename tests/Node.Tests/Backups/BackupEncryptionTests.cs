@@ -13,6 +13,7 @@ public sealed class BackupEncryptionTests
     private static readonly BackupKey Key = KeyOf("the secret of these tests, long enough");
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(Chunk - 1)]
@@ -61,6 +62,7 @@ public sealed class BackupEncryptionTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_missing_wrong_or_needless_key_is_an_error()
     {
         byte[] stored = await EncryptAsync(Content(1000), Key);

@@ -24,6 +24,7 @@ public sealed class BackupReadTests(S3Environment environment) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_folder_is_read_from_a_backup_in_a_bucket()
     {
         S3Environment.GiveKeys();
@@ -48,6 +49,7 @@ public sealed class BackupReadTests(S3Environment environment) : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(new byte[] { (byte)'P', (byte)'K', 3, 4 }, 0)]
     [InlineData(new byte[] { 0xED, 0xDA, 0x0C, 0xED }, 16)]
     public async Task A_small_file_that_expands_cannot_fill_the_disk(byte[] mark, int markOffset)

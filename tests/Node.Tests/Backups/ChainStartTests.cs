@@ -18,6 +18,7 @@ public sealed class ChainStartTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_chain_that_begins_after_the_first_full_backup_has_no_gap()
     {
         AuthNode node = await AuthNode.StartAsync(

@@ -41,6 +41,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_empty_start_keeps_the_backups_of_the_lost_cluster_and_prints_their_restore()
     {
         string state;
@@ -71,6 +72,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Two_clusters_with_one_name_and_schedule_keep_each_others_backups_and_report_it()
     {
         var time = new FrozenTime();
@@ -100,6 +102,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_upgraded_member_prunes_the_backups_that_its_events_prove_and_no_others()
     {
         AuthNode released = await StartScheduledAsync("data", _time);
@@ -125,6 +128,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("*.changes", false)]
     [InlineData("*.changes", true)]
     [InlineData("*.db", false)]
@@ -173,6 +177,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_files_of_a_missing_backup_stay_for_six_hours_of_the_monotonic_clock()
     {
         await using BackedUpNode member = await StartAsync("data");
@@ -195,6 +200,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task One_listing_without_the_notes_does_not_let_a_cut_backup_displace_a_good_one()
     {
         bucket.Reset();
@@ -228,6 +234,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Files_of_an_earlier_process_promise_nothing_until_they_are_read()
     {
         BackedUpNode first = await StartInBucketAsync();
@@ -254,6 +261,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Keys_that_may_not_delete_are_a_finding_until_they_may()
     {
         const string Title = "The continuous backup cannot delete its old files";
@@ -278,6 +286,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Archived_files_stop_neither_a_restore_nor_the_backups_of_another_cluster()
     {
         await using (BackedUpNode lost = await StartInBucketAsync())

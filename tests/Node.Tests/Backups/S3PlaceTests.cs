@@ -36,6 +36,7 @@ public sealed class S3PlaceTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1000)]
     [InlineData(LargeBytes)]
     public async Task A_file_is_stored_read_back_and_deleted(int length)

@@ -40,6 +40,7 @@ public sealed class S3TransferTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -65,6 +66,7 @@ public sealed class S3TransferTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, 10_000)]
     [InlineData(false, 9000)]
     [InlineData(false, 500)]
@@ -104,6 +106,7 @@ public sealed class S3TransferTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("POST /bucket/f/a.db?uploads", 5)]
     [InlineData("PUT /bucket/f/a.db?partNumber", 5)]
     [InlineData("POST /bucket/f/a.db?uploadId", 15)]
@@ -123,6 +126,7 @@ public sealed class S3TransferTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Each_part_of_an_upload_uses_the_present_credentials()
     {
         S3Environment.GiveKeys("EXPIRING");

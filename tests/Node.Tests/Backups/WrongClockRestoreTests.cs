@@ -21,6 +21,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     public void Dispose() => _root.Delete(recursive: true);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(-20_000)]
     [InlineData(3000)]
     public async Task Times_before_and_after_a_jump_give_their_revisions_with_their_own_times(int days)
@@ -38,6 +39,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_time_that_two_revisions_may_have_is_refused_with_a_command_for_each()
     {
         await using BackedUpNode member = await StartMemberAsync();
@@ -63,6 +65,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_restore_repeats_the_time_that_it_has_understood()
     {
         await using BackedUpNode member = await StartMemberAsync();
@@ -77,6 +80,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_damaged_piece_costs_only_the_times_that_need_it()
     {
         await using BackedUpNode member = await StartMemberAsync();
@@ -99,6 +103,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_unreadable_piece_costs_only_the_times_that_need_it()
     {
         await using BackedUpNode member = await StartMemberAsync();
@@ -110,6 +115,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_backup_with_an_early_date_brings_back_no_later_user()
     {
         await using BackedUpNode member = await StartMemberAsync();
@@ -123,6 +129,7 @@ public sealed class WrongClockRestoreTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_backup_from_the_future_stays_but_keeps_no_changes_and_is_not_called_newer()
     {
         await using BackedUpNode member = await StartMemberAsync("--backup-keep=1");

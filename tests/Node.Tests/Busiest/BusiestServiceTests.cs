@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Tests.Busiest;
 public sealed class BusiestServiceTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Applied_changes_are_counted_with_their_growth_and_reported_by_the_rights_of_the_caller()
     {
         await using AuthNode node = await AuthNode.StartAsync();

@@ -22,6 +22,7 @@ public sealed class LeaseHolderTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, "granted to leak from 10.0.0.0.")]
     [InlineData(20, "granted to leak.")]
     public async Task Leases_and_their_client_are_named_instead_of_other_clients(int addresses, string expected)
@@ -53,6 +54,7 @@ public sealed class LeaseHolderTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task No_client_is_named_for_leases_from_before_a_restart()
     {
         await GrantAsync("leak", 450);

@@ -120,6 +120,7 @@ public sealed class WriteHistoryTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Among_very_many_keys_memory_is_bounded_and_the_busy_ones_are_found()
     {
         for (int i = 1; i <= 100_000; i++)
@@ -212,6 +213,7 @@ public sealed class WriteHistoryTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_queue_at_any_member_is_a_finding_that_names_the_client_with_most_bytes()
     {
         Write("modest", "modest", times: 200);

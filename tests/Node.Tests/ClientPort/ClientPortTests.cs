@@ -44,6 +44,7 @@ public sealed class ClientPortTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_HTTP1_body_has_no_limit_here()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();
@@ -155,6 +156,7 @@ public sealed class ClientPortTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Closed_connections_are_released()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync(port => port.MaxPendingConnections = 8);

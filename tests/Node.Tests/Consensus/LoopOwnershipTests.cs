@@ -23,6 +23,7 @@ public sealed class LoopOwnershipTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_other_thread_takes_over_during_each_slow_sync_and_begins_no_second_one()
     {
         var ownership = new LoopOwnership(TimeSpan.FromMilliseconds(1));

@@ -11,6 +11,7 @@ public sealed class AdvertisedUrlTests
     private const string Recorded = "http://127.0.0.1:1";
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(Flag + "http://127.0.0.1:2", new[] { "http://127.0.0.1:2" })]
     [InlineData(Flag, new string[0])]
     [InlineData("--name=default", new string[0])]

@@ -77,6 +77,7 @@ public sealed class DivergenceTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_member_that_is_behind_is_asked_again()
     {
         _links.Answer = (member, _, _) => member == 2 && Interlocked.Increment(ref _asked) < 3 ? throw new EtcdException(EtcdErrors.FutureRevision) : Hash(7);

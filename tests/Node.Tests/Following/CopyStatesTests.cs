@@ -81,6 +81,7 @@ public sealed class CopyStatesTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(StatusCode.Unimplemented, true)]
     [InlineData(StatusCode.Unavailable, false)]
     public async Task A_member_that_cannot_lead_a_takeover_stops_it_and_one_that_is_down_does_not(StatusCode answer, bool isProblem)

@@ -20,6 +20,7 @@ public sealed class ScratchBackupsTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_backup_whose_value_has_changed_on_the_disk_is_refused_and_deleted()
     {
         byte[] backup = await MakeBackupAsync();

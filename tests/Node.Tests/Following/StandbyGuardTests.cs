@@ -14,6 +14,7 @@ public sealed class StandbyGuardTests
     private readonly string _follow = $"--follow=http://127.0.0.1:{LoopbackPorts.Free()}";
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task It_refuses_writes_without_a_log_entry_and_shows_no_empty_store()
     {
         await using AuthNode node = await AuthNode.StartAsync(_follow);
@@ -30,6 +31,7 @@ public sealed class StandbyGuardTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Reads_and_health_need_the_source_only_if_writes_are_forwarded(bool forwardsWrites)
@@ -48,6 +50,7 @@ public sealed class StandbyGuardTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("", false)]
     [InlineData("its revision has fallen", true)]
     public async Task It_forwards_no_write_to_a_source_with_another_history(string evidence, bool isRefused)
@@ -63,6 +66,7 @@ public sealed class StandbyGuardTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_cluster_that_had_keys_before_it_got_the_flag_keeps_its_reads_and_backups()
     {
         AuthNode first = await AuthNode.StartAsync();

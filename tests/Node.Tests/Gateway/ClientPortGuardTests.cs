@@ -54,6 +54,7 @@ public sealed class ClientPortGuardTests
     };
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Table))]
     public async Task Only_requests_of_foreign_pages_are_refused(string host, string first, string second, int status)
     {
@@ -139,6 +140,7 @@ public sealed class ClientPortGuardTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, 1, "https", HttpStatusCode.OK)]
     [InlineData(true, 2, "https", HttpStatusCode.OK)]
     [InlineData(true, 1, "http", HttpStatusCode.MisdirectedRequest)]

@@ -22,6 +22,7 @@ public sealed class CutUploadTests
     ];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]

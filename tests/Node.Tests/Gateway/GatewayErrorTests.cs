@@ -8,6 +8,7 @@ public sealed class GatewayErrorTests
     private const string Key = "{\"key\":\"YQ==\"}";
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, 499)]
     [InlineData(2, 500)]
     [InlineData(3, 400)]
@@ -59,6 +60,7 @@ public sealed class GatewayErrorTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("abc")]
     [InlineData("10")]
     [InlineData("S")]
@@ -117,6 +119,7 @@ public sealed class GatewayErrorTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("Authorization", "keCyGBqGPgMghQqW.60", "keCyGBqGPgMghQqW.60")]
     [InlineData("Authorization", "Bearer keCyGBqGPgMghQqW.60", "keCyGBqGPgMghQqW.60")]
     [InlineData("Authorization", "bearer  x", "x")]

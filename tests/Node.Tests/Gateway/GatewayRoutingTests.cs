@@ -67,6 +67,7 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/v3/")]
     [InlineData("/v3/kv/range/")]
     [InlineData("/v3/kv/range:x")]
@@ -97,6 +98,7 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("GET", null)]
     [InlineData("PUT", null)]
     [InlineData("DELETE", null)]
@@ -125,6 +127,7 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("POST //v3/kv/range?a=1", "/v3/kv/range?a=1")]
     [InlineData("POST /v3//kv/range", "/v3/kv/range")]
     [InlineData("POST /v3/kv/../kv/range", "/v3/kv/range")]
@@ -139,6 +142,7 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("Content-Type: text/plain\r\n")]
     [InlineData("Content-Type: application/x-www-form-urlencoded\r\n")]
     [InlineData("Content-Type: application/grpc\r\n")]
@@ -176,6 +180,7 @@ public sealed class GatewayRoutingTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Large_requests_and_responses_work()
     {
         await using GatewayServer server = await GatewayServer.StartAsync();

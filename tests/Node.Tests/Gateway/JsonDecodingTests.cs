@@ -159,6 +159,7 @@ public sealed class JsonDecodingTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Encoded_messages_are_decoded_unchanged_here_and_by_the_protobuf_library()
     {
         const int Seed = 7;
@@ -174,6 +175,7 @@ public sealed class JsonDecodingTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Damaged_text_is_decoded_or_refused_without_other_exceptions()
     {
         const int Seed = 11;

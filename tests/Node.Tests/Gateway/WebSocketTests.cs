@@ -14,6 +14,7 @@ public sealed class WebSocketTests
     private const string Create = "{\"create_request\":{\"key\":\"YQ==\"}}";
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/v3/watch", Create, "\"created\":true")]
     [InlineData("/v3/lease/keepalive", "{\"ID\":1}", "\"ID\":\"1\"")]
     public async Task Over_TLS_a_WebSocket_can_be_a_stream_of_an_HTTP2_connection(string path, string message, string expected)
@@ -37,6 +38,7 @@ public sealed class WebSocketTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/v3/watch", Create, WebSocketCloseStatus.NormalClosure)]
     [InlineData("/v3/watch", Create, WebSocketCloseStatus.EndpointUnavailable)]
     [InlineData("/v3/lease/keepalive", "{\"ID\":1}", WebSocketCloseStatus.NormalClosure)]

@@ -28,6 +28,7 @@ public sealed class CancelledStreamTests
     private readonly ConcurrentQueue<string> _thrown = new();
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(KeepAlive, false)]
     [InlineData(Watch, false)]
     [InlineData(Watch, true)]
@@ -62,6 +63,7 @@ public sealed class CancelledStreamTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(Put, 0)]
     [InlineData(Put, 1)]
     [InlineData(KeepAlive, 1)]

@@ -57,6 +57,7 @@ public sealed class FrameTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Random_bytes_never_do_more_than_fail_the_call()
     {
         for (int seed = 0; seed < 20_000; seed++)

@@ -58,6 +58,7 @@ public sealed class MalformedCallTests
     public static TheoryData<string> Names => [.. Cases.Select(c => c.Name)];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Names))]
     public async Task A_malformed_call_is_refused_with_its_code_and_text(string name)
     {

@@ -13,6 +13,7 @@ public sealed class OpenCallTests
     private static readonly byte[] Foo = GrpcTestClient.Frame(new RangeRequest { Key = ByteString.CopyFromUtf8("foo") });
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Thousands_of_open_streams_leave_room_for_other_calls()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();
@@ -53,6 +54,7 @@ public sealed class OpenCallTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_burst_of_canceled_calls_does_not_end_the_connection()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();
@@ -66,6 +68,7 @@ public sealed class OpenCallTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_flood_of_canceled_calls_ends_the_connection()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync(port => port.MaxStreamsPerConnection = 10);

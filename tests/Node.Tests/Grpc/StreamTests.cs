@@ -202,6 +202,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_connection_carries_a_thousand_streams()
     {
         const int count = 1000;
@@ -229,6 +230,7 @@ public sealed class StreamTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Concurrent_calls_get_their_own_responses()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();

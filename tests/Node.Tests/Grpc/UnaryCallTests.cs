@@ -26,6 +26,7 @@ public sealed class UnaryCallTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, true)]
     [InlineData(0, false)]
     [InlineData(long.MaxValue, false)]
@@ -268,6 +269,7 @@ public sealed class UnaryCallTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(60_000)]
     [InlineData(70_000)]
     [InlineData(14_000_000)]
@@ -343,6 +345,7 @@ public sealed class UnaryCallTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_compressed_request_that_unpacks_beyond_the_limit_is_refused()
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();

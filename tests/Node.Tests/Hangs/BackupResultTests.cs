@@ -94,6 +94,7 @@ public sealed class BackupResultTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_next_step_of_a_continuous_backup_notices_an_empty_directory()
     {
         var time = new Backups.ShiftedTime();

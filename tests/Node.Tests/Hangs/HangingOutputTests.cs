@@ -49,6 +49,7 @@ public sealed class HangingOutputTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_log_output_keeps_only_the_lines_that_fit_and_takes_new_ones_afterwards()
     {
         const int Fitting = 3;

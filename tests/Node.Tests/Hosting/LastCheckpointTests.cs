@@ -8,6 +8,7 @@ namespace WebEtcd.Node.Tests.Hosting;
 public sealed class LastCheckpointTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_orderly_stop_leaves_no_entry_to_replay()
     {
         AuthNode first = await AuthNode.StartAsync();

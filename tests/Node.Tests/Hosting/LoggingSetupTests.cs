@@ -35,6 +35,7 @@ public sealed class LoggingSetupTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_call_of_a_route_writes_no_line_at_the_level_debug()
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -56,6 +57,7 @@ public sealed class LoggingSetupTests
 
     /// <summary>The unused observer fails the stream of events, as a bug would.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("Metrics", "1", 0)]
     [InlineData("ClusterEvents", "", 1)]
     public async Task The_hub_logs_its_own_failures_but_no_refusal(string stream, string arguments, int errors)

@@ -16,6 +16,7 @@ public sealed class StopOrderTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_service_with_a_waiting_proposal_does_not_hold_up_the_stop(bool stopsWhileStarting)

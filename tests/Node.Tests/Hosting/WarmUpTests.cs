@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Tests.Hosting;
 public class WarmUpTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task MakesTheFirstCallsWithoutChangingTheNode()
     {
         await using AuthNode node = await AuthNode.StartAsync();

@@ -47,6 +47,7 @@ public sealed class RandomFrameTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Watchers_that_outlive_their_stream_are_found_as_a_leak()
     {
         ConcurrentQueue<IWatchSession> leaked = new();

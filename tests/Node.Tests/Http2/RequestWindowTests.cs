@@ -28,6 +28,7 @@ public sealed class RequestWindowTests
     private readonly MemoryBudget _budget = new(Ceilings.HeapOf(Ceilings.MinLimitBytes));
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(false, true)]
@@ -63,6 +64,7 @@ public sealed class RequestWindowTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_large_body_that_is_not_grpc_takes_two_round_trips(bool hasLength)
@@ -78,6 +80,7 @@ public sealed class RequestWindowTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Clients_that_announce_a_length_and_stall_get_windows_only_as_far_as_memory_is_taken_for_them()
     {
         await using ClientPortServer server = await StartAsync();

@@ -63,6 +63,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("stale address", "No answer from http://all:2380 (10.0.0.9")]
     [InlineData("fourth process", "leads to 4")]
     [InlineData("other size", "--cluster-size")]
@@ -155,6 +156,7 @@ public sealed class ApplicantTests : IJoinNetwork, IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(3, new[] { 1, 2, 4 }, "This data directory is refused")]
     [InlineData(3, new[] { 1, 2, 3 }, "The cluster has 3 members")]
     [InlineData(3, new[] { 1, 2 }, "last vacancy")]

@@ -24,6 +24,7 @@ public sealed class CopiedNameTests : IAsyncDisposable
     private readonly CapturedLogs _logs = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_machine_with_a_copied_name_waits_and_is_refused_once_the_real_member_runs()
     {
         string clientUrl = FreeUrl();

@@ -25,6 +25,7 @@ public sealed class JoinTlsTests : IDisposable
     private readonly MadeCertificate _stranger = MadeCertificate.Create("strangers", null, new CertificateTraits { IsAuthority = true });
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("", "https://node.example")]
     [InlineData("caller of another authority", "https://node.example")]
     [InlineData("callee of another authority", "https://node.example")]

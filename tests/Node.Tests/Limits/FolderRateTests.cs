@@ -51,6 +51,7 @@ public sealed class FolderRateTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Three_members_together_keep_the_rate()
     {
         FolderUsage folder = Limit(20);

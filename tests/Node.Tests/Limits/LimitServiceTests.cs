@@ -13,6 +13,7 @@ namespace WebEtcd.Node.Tests.Limits;
 public sealed class LimitServiceTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_limit_warns_at_80_percent_refuses_beyond_100_and_outlives_a_restart()
     {
         AuthNode first = await AuthNode.StartAsync();
@@ -30,6 +31,7 @@ public sealed class LimitServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_folder_that_fills_the_store_with_history_is_stopped_and_raises_no_alarm()
     {
         await using AuthNode node = await AuthNode.StartAsync("--quota-backend-bytes", "2000000");
@@ -50,6 +52,7 @@ public sealed class LimitServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Many_writes_at_once_into_a_folder_leave_room_for_others_too()
     {
         await using AuthNode node = await AuthNode.StartAsync("--quota-backend-bytes", "16000000");
@@ -60,6 +63,7 @@ public sealed class LimitServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Only_root_sets_limits_and_users_see_and_use_up_only_those_of_their_folders()
     {
         await using AuthNode node = await AuthNode.StartAsync();

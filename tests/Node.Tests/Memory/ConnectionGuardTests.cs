@@ -216,6 +216,7 @@ public sealed class ConnectionGuardTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task The_live_connection_of_a_page_is_no_guest(bool isHttp2OverTls)
@@ -258,6 +259,7 @@ public sealed class ConnectionGuardTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_guest_may_write_but_not_watch_and_is_then_asked_to_leave()
     {
         Fill();
@@ -302,6 +304,7 @@ public sealed class ConnectionGuardTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task When_others_hold_the_memory_for_sending_a_large_response_arrives_in_small_frames()
     {
         const int ValueBytes = 50_000;

@@ -48,6 +48,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _node.DisposeAsync();
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, "Compact the history")]
     [InlineData(true, SpaceAdvice.FreeSpace)]
     public async Task A_full_index_warns_and_raises_the_alarm_and_recovers(bool hasNewKeys, string remedy)
@@ -111,6 +112,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Compacted_keys_are_purged_without_a_further_compaction_and_fill_the_memory_only_until_then()
     {
         IndexMemory memory = _node.Get<IndexMemory>();
@@ -145,6 +147,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.EndsWith(SpaceAdvice.NoSpace, ServiceProblems.Of(EtcdErrors.NoSpace).Detail, StringComparison.Ordinal);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_deletion_of_more_keys_than_the_memory_allows_is_refused()
     {
         for (int round = 0; round < 6; round++)
@@ -191,6 +194,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, false)]
     [InlineData(20, true)]
     public async Task Keys_count_as_leases_only_if_each_has_its_own(int leases, bool blamesLeases)
@@ -209,6 +213,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_default_retention_compacts_before_the_history_fills_the_memory()
     {
         using AutoCompaction compaction = ActivatorUtilities.CreateInstance<AutoCompaction>(_node.Get<IServiceProvider>());
@@ -224,6 +229,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Many_keys_keep_their_small_history_and_their_size_at_a_start()
     {
         using AutoCompaction compaction = ActivatorUtilities.CreateInstance<AutoCompaction>(_node.Get<IServiceProvider>());
@@ -257,6 +263,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(100, null, false, 100)]
     [InlineData(100, 200L, false, 100)]
     [InlineData(100, 200L, true, 200)]

@@ -22,6 +22,7 @@ public sealed class LargeJsonTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Lists_and_transactions_over_REST_are_sent_key_by_key()
     {
         const int Keys = 3;
@@ -60,6 +61,7 @@ public sealed class LargeJsonTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(12, 1_000_000)]
     [InlineData(50_000, 100)]
     public async Task The_gateway_needs_one_copy_of_a_whole_response(int keys, int valueBytes)

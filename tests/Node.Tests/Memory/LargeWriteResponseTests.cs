@@ -17,6 +17,7 @@ public sealed class LargeWriteResponseTests
     private static readonly ByteString End = AuthNode.Bytes("l");
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_deletion_is_refused_if_its_previous_values_do_not_fit_and_their_watch_ends_as_compacted()
     {
         await using AuthNode node = await SmallNode.StartAsync();
@@ -38,6 +39,7 @@ public sealed class LargeWriteResponseTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_previous_values_of_all_deletions_in_a_branch_count_together()
     {
         await using AuthNode node = await SmallNode.StartAsync();
@@ -66,6 +68,7 @@ public sealed class LargeWriteResponseTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_transaction_whose_ranges_do_not_fit_is_applied_completely()
     {
         await using AuthNode node = await SmallNode.StartAsync();
@@ -83,6 +86,7 @@ public sealed class LargeWriteResponseTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, false, StatusCode.ResourceExhausted, "etcdserver: nothing was written")]
     [InlineData(false, false, StatusCode.ResourceExhausted, "the compare failed and nothing was written")]
     [InlineData(false, true, StatusCode.Internal, "the compare failed and the failure branch has written")]
@@ -102,6 +106,7 @@ public sealed class LargeWriteResponseTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_compare_of_values_sees_all_pieces_of_its_range()
     {
         await using AuthNode node = await SmallNode.StartAsync();

@@ -31,6 +31,7 @@ public sealed class ObsoleteRecordTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_start_with_a_small_heap_does_not_index_the_keys_whose_deletion_is_compacted()
     {
         AuthNode node = await AuthNode.StartAsync(_directory, []);
@@ -48,6 +49,7 @@ public sealed class ObsoleteRecordTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_purge_logs_its_reason_and_an_ordinary_compaction_does_not()
     {
         var logs = new CapturedLogs();

@@ -15,6 +15,7 @@ public sealed class StalledWatchTests
     private readonly SteppedTime _time = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_current_watcher_does_not_wait_for_streams_that_stall_in_history()
     {
         await using AuthNode node = await SmallNode.StartAsync(_time);
@@ -40,6 +41,7 @@ public sealed class StalledWatchTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Stalled_streams_are_ended_for_one_that_waits_but_a_slow_one_is_not()
     {
         await using AuthNode node = await SmallNode.StartAsync(_time);
@@ -66,6 +68,7 @@ public sealed class StalledWatchTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task After_a_pause_of_the_member_streams_are_ended_only_if_they_do_not_move_in_their_turn(bool moves)
@@ -89,6 +92,7 @@ public sealed class StalledWatchTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(-1, false)]
     [InlineData(0, true)]
     public async Task The_turns_do_not_count_towards_a_stall(int offsetMs, bool isEnded)
@@ -106,6 +110,7 @@ public sealed class StalledWatchTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_stream_that_moves_while_others_are_being_ended_stays()
     {
         await using AuthNode node = await SmallNode.StartAsync(_time);

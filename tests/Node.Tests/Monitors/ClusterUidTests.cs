@@ -24,6 +24,7 @@ public sealed class ClusterUidTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_last_proposed_UID_counts_and_only_a_forced_start_replaces_it()
     {
         AuthNode node = await AuthNode.StartAsync(Receiver);

@@ -89,6 +89,7 @@ public sealed class FindingNotifierTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_lost_message_is_repeated_until_it_arrives_and_its_failure_is_then_solved()
     {
         await using FakeReceiver chat = await FakeReceiver.StartAsync();

@@ -32,6 +32,7 @@ public sealed class MessageFormatTests
     public void The_URL_selects_the_format(string address, string form) => Assert.Equal(form, MessageFormats.Of(new Uri(address)).ToString());
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("Slack")]
     [InlineData("Teams")]
     [InlineData("Discord")]

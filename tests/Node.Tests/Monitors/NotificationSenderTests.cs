@@ -39,6 +39,7 @@ public sealed class NotificationSenderTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_solved_alert_ends_in_the_past_while_the_clock_of_the_receiver_is_unknown()
     {
         await using FakeReceiver receiver = await FakeReceiver.StartAsync();

@@ -17,6 +17,7 @@ namespace WebEtcd.Node.Tests.Monitors;
 public sealed class NotifyTestTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Root_sends_a_test_message_now_and_then_and_sees_the_answer()
     {
         await using FakeReceiver chat = await FakeReceiver.StartAsync();

@@ -38,6 +38,7 @@ public sealed class CatchUpFindingsTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_first_founder_gets_only_advice_however_long_it_waits()
     {
         string other = EmptyNodeLab.UrlOf(WebEtcd.Testing.Network.LoopbackPorts.Free());

@@ -65,6 +65,7 @@ public sealed class PeerObservationTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_history_of_an_ended_run_is_passed_on_once()
     {
         var started = new ClusterEvent(1, 9, _time.GetUtcNow(), 1, ClusterEventKind.NodeStarted, 0, "started") { Epoch = 5 };

@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Tests.Observation;
 public sealed class UnseenMemberTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Founders_that_never_started_are_shown_by_their_configured_names_also_after_a_restart()
     {
         // These ports are reserved, and refuse connections.

@@ -34,6 +34,7 @@ public sealed class LogLevelEndpointTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("{\"level\":\"debug\"}", NodeLogLevel.Debug, "debug")]
     [InlineData("{\"Level\":\"DEBUG\"}", NodeLogLevel.Debug, "debug")]
     [InlineData("{\"level\":\"panic\"}", NodeLogLevel.Fatal, "fatal")]
@@ -46,6 +47,7 @@ public sealed class LogLevelEndpointTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("{\"level\":\"loud\"}", "'loud' is not a log level")]
     [InlineData("{\"level\":7}", "the body must be like")]
     [InlineData("[]", "the body must be like")]

@@ -141,6 +141,7 @@ public sealed class OperationsTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/readyz/nothing")]
     [InlineData("/livez/non_learner")]
     public async Task Unknown_checks_are_not_found(string path) => Assert.Equal((404, "404 page not found\n"), await GetAsync(path));

@@ -116,6 +116,7 @@ public sealed class ConfigFileTests
         Assert.Contains(reason, SettingsFile.MistakeOf(text), StringComparison.Ordinal);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Changed_configurations_are_read_or_refused_with_a_reason()
     {
         const string Yaml = "name: a # b\nlog-outputs: [stderr, 'x']\nclient-transport-security: &tls\n  auto-tls: false\npeer-transport-security:\n  <<: *tls\n";

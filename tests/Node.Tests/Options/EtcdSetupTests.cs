@@ -95,6 +95,7 @@ public sealed class EtcdSetupTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Discovery_stops_only_a_member_that_was_never_written_to()
     {
         string directory = Path.Combine(_root.FullName, "data");

@@ -14,6 +14,7 @@ namespace WebEtcd.Node.Tests.Options;
 public sealed class FlagEffectTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task An_unused_login_expires_after_the_given_time(bool hasLeader)

@@ -33,6 +33,7 @@ public sealed class TlsSecretFlagsTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("", false)]
     [InlineData("--advertise-client-urls=https://n1:1", true)]
     [InlineData("--advertise-client-urls=https://n1:1 --cert-file=c --key-file=k", true)]

@@ -37,6 +37,7 @@ public sealed class PlaygroundControlTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Requests_without_the_token_are_rejected()
     {
         using var client = new HttpClient { BaseAddress = _control.Address };
@@ -57,6 +58,7 @@ public sealed class PlaygroundControlTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Links_are_kept_as_they_are_set_whether_nodes_run_or_not()
     {
         Assert.Equal(new ExperimentOutcome(true, "n2 is cut off from all others."), await DoAsync(new Experiment(ExperimentKind.Isolate, 2)));
@@ -72,6 +74,7 @@ public sealed class PlaygroundControlTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(ExperimentKind.Kill, 1, 0, 0, "n1 is not running. Restart it first.")]
     [InlineData(ExperimentKind.Kill, 4, 0, 0, "There is no node 4. Choose 1 to 3.")]
     [InlineData(ExperimentKind.Damage, 1, 0, 0, "Nothing is damaged: n1 does not answer.")]

@@ -83,6 +83,7 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("n2=501")]
     [InlineData("n2=-1")]
     [InlineData("n2=")]
@@ -116,6 +117,7 @@ public sealed class PlaygroundSwitchTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_node_that_the_playground_has_not_started_has_no_switches()
     {
         await using WebApplication plain = await StartAsync(services => services);

@@ -36,6 +36,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_read_waits_for_each_change_of_its_key_and_for_no_other()
     {
         await StartAsync();
@@ -58,6 +59,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("keys/a/?prefix")]
     [InlineData("keys/a/?prefix&delimiter=/")]
     [InlineData("keys?key=a/&prefix&limit=1&keysOnly")]
@@ -76,6 +78,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("keys/changed?after=3", 200)]
     [InlineData("keys/deleted?after=3", 404)]
     [InlineData("keys/deleted?after=0", 404)]
@@ -97,6 +100,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
 
     /// <summary>The key was written at revision 2, and revision 4 is compacted.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("keys/a?after=1", false)]
     [InlineData("keys/a?after=2", true)]
     [InlineData("keys/a?after=3", false)]
@@ -118,6 +122,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, 200)]
     [InlineData(true, 404)]
     public async Task A_change_or_a_deletion_before_a_compaction_is_not_waited_for(bool isDeleted, int status)
@@ -132,6 +137,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
 
     /// <summary>The key a has revision 3, and the store has revision 4.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("keys/a?", "\"2\"", false)]
     [InlineData("keys/a?", "W/\"2\", \"9-gzip\"", false)]
     [InlineData("keys/a?", "\"3\"", true)]
@@ -177,6 +183,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
 
     /// <summary>A refusal changes nothing, so all cases share one node.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_wrong_parameter_is_refused_before_the_wait()
     {
         (string Read, string Cause)[] cases =
@@ -209,6 +216,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_waiting_read_needs_and_keeps_needing_the_permission_of_a_watch()
     {
         await StartAsync();
@@ -229,6 +237,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_waiting_read_is_no_watcher_and_ends_with_its_connection()
     {
         await StartAsync();
@@ -243,6 +252,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_refused_watch_is_an_error_so_that_a_loop_does_not_spin()
     {
         FakeWatchService watches = new();
@@ -268,6 +278,7 @@ public sealed class BlockingReadTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_stop_ends_a_waiting_read_and_lets_a_plain_one_finish()
     {
         TaskCompletionSource arrived = new(), resume = new();

@@ -39,6 +39,7 @@ public sealed class ChangeStreamTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_filtered_stream_ends_before_a_change_whose_origin_was_deleted()
     {
         using StreamReader lines = await FollowAsync("client=deployer");

@@ -101,6 +101,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Wrong_passwords_open_no_dialog_and_count_as_failed_logins()
     {
         foreach (string header in new[] { Basic("alice"), "Basic !", Basic("nobody:apw"), Basic("alice:wrong") })
@@ -120,6 +121,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("Sec-Fetch-Site", "cross-site")]
     [InlineData("Sec-Fetch-Site", "same-site")]
     [InlineData("Origin", "http://other.example")]
@@ -166,6 +168,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_request_that_may_mean_a_narrower_token_creates_none()
     {
         string[] bodies =
@@ -184,6 +187,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_old_password_stops_working_when_it_is_changed()
     {
         Assert.Equal(403, (await SendAsync("PUT", "password", Alice, """{"current":"wrong","new":"next"}""")).Status);
@@ -199,6 +203,7 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_audit_log_names_the_user_of_a_failed_or_throttled_login()
     {
         Assert.Equal(401, (await SendAsync("GET", "tokens", Basic("mistyped:guess"))).Status);

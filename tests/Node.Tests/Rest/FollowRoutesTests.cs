@@ -17,6 +17,7 @@ namespace WebEtcd.Node.Tests.Rest;
 public sealed class FollowRoutesTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_node_that_follows_no_cluster_says_so()
     {
         await using WebApplication app = await StartAsync(null);
@@ -42,6 +43,7 @@ public sealed class FollowRoutesTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Steps_of_a_takeover_arrive_one_by_one()
     {
         FakeFollow follow = new();

@@ -21,6 +21,7 @@ namespace WebEtcd.Node.Tests.Rest;
 public sealed class RoutingTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("GET", "KEYS/a", 404, "no_such_path", null)]
     [InlineData("GET", "k%65ys/a", 404, "no_such_path", null)]
     [InlineData("GET", "../v1/keys/a", 404, "no_such_path", null)]
@@ -69,6 +70,7 @@ public sealed class RoutingTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("PUT", "keys/hush/../%2F%FF/renew", "/api/v1/keys/*")]
     [InlineData("POST", "keys/hush", "/api/v1/keys/*")]
     [InlineData("POST", "leases/hush/renew", "/api/v1/leases/*/renew")]
@@ -107,6 +109,7 @@ public sealed class RoutingTests
 
     /// <summary>Generated clients take the names of their classes and methods from these, so released ones must stay.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_operations_are_in_groups_with_keys_and_watches_first_and_keep_their_IDs()
     {
         string[] expected =

@@ -72,6 +72,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_dry_run_explains_its_steps_and_a_run_names_its_revisions_also_with_an_error()
     {
         string file = JsonSerializer.Serialize("abc".ToDictionary(name => $"{name}", _ => new string('v', 600_000)));
@@ -91,6 +92,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_lease_of_a_write_is_read_renewed_and_revoked_by_its_ID()
     {
         string lease = (await SendAsync("PUT", "keys/workers/1?ttl=600", "up"))["lease"];
@@ -114,6 +116,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_pages_of_leases_have_each_lease_once()
     {
         List<string> granted = [];
@@ -132,6 +135,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("json")]
     [InlineData("yaml")]
     [InlineData("env")]
@@ -155,10 +159,12 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_import_says_that_the_file_repeats_names() =>
         Assert.Equal("1", (await SendAsync("POST", "import/app?dryRun", "a: 1\n---\na: 2"))["repeated"]);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_replacement_lists_each_change_without_secrets_and_can_match_whole_words()
     {
         await SendAsync("PUT", "keys/app/db", "host: 10.0.0.1\nreplica: 10.0.0.12\npassword: |\n  hunter10.0.0.1\n");
@@ -181,6 +187,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Names_are_found_by_fragments_only_on_request()
     {
         await SendAsync("PUT", "keys/app/cart/timeout", "timeout cart");
@@ -190,6 +197,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_dry_run_returns_the_differences_without_secrets_and_writes_nothing()
     {
         const string File = "limit: 20\npassword: hunter2\nregion: eu";
@@ -211,6 +219,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("")]
     [InlineData("?dryRun")]
     public async Task A_file_with_a_value_that_is_too_large_writes_none_of_its_keys(string query)
@@ -222,6 +231,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_import_counts_its_plan_until_it_is_answered()
     {
         const int ValueBytes = 100_000;
@@ -236,6 +246,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Export_and_import_have_the_rights_of_the_caller()
     {
         await SendAsync("PUT", "keys/private/a", "hidden");
@@ -250,6 +261,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_search_finds_what_the_caller_may_read_and_hides_secrets()
     {
         await SendAsync("PUT", "keys//app/a", "at DB.old");
@@ -267,6 +279,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_replacement_that_breaks_a_value_needs_a_decision()
     {
         const string Body = """{"find":"(\\d+)","with":"$1s","regex":true}""";
@@ -289,6 +302,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("GET", "search", null, "bad_parameter")]
     [InlineData("GET", "search?text=(&regex", null, "bad_request")]
     [InlineData("POST", "replace", "{\"find\":\"a\"}", "bad_request")]
@@ -304,6 +318,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.Equal(code, (await SendAsync(method, path, body))["code"]);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Errors_name_the_key_or_folder_that_was_probably_meant()
     {
         await SendAsync("PUT", "keys//app/db", "1");
@@ -321,6 +336,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task No_hint_reveals_a_key_that_the_caller_may_not_read()
     {
         await _node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("app/db") }, await _node.LoginAsync("root", "rpw"));

@@ -16,6 +16,7 @@ namespace WebEtcd.Node.Tests.Rest;
 public sealed class SerializableReadTests(SerializableReadTests.Member member) : IClassFixture<SerializableReadTests.Member>
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("keys/a/1?")]
     [InlineData("keys/a/1?revision=2&")]
     [InlineData("keys?key=a/2&")]

@@ -129,6 +129,7 @@ public sealed class LatestChainTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0, false, "Successor a")]
     [InlineData(0, true, "Successor a")]
     [InlineData(1, false, "Unclear a")]
@@ -165,6 +166,7 @@ public sealed class LatestChainTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(Lost, false)]
     [InlineData(Lost, true)]
     [InlineData(Second, false)]

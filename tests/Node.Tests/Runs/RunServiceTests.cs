@@ -20,6 +20,7 @@ public sealed class RunServiceTests
     internal const string SmallRequests = "--max-request-bytes=4096";
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_watcher_sees_the_rename_of_2000_keys_as_one_revision()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -49,6 +50,7 @@ public sealed class RunServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task What_is_called_one_revision_fits_into_one_request()
     {
         await using AuthNode node = await AuthNode.StartAsync("--max-request-bytes=60000");
@@ -91,6 +93,7 @@ public sealed class RunServiceTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("--snapshot-count=100000")]
     [InlineData("--snapshot-count=1")]
     public async Task A_run_that_was_cut_short_outlives_a_restart_and_is_finished_with_its_ticks(string checkpoints)
@@ -119,6 +122,7 @@ public sealed class RunServiceTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("undone")]
     [InlineData("half undone")]
     [InlineData("dismissed")]
@@ -146,6 +150,7 @@ public sealed class RunServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_import_asks_for_its_file_and_only_the_same_file_continues_it()
     {
         await using AuthNode node = await AuthNode.StartAsync(SmallRequests);
@@ -160,6 +165,7 @@ public sealed class RunServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Only_its_user_and_root_see_a_run()
     {
         await using AuthNode node = await TokenNode.StartAsync(null, SmallRequests);
@@ -180,6 +186,7 @@ public sealed class RunServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Root_finishes_the_run_of_a_user_without_adding_keys_to_it()
     {
         await using AuthNode node = await TokenNode.StartAsync(null, SmallRequests);
@@ -214,6 +221,7 @@ public sealed class RunServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_rest_of_a_replacement_of_whole_words_leaves_longer_words_and_is_unknown_to_earlier_releases()
     {
         await using AuthNode node = await AuthNode.StartAsync(SmallRequests);
@@ -250,6 +258,7 @@ public sealed class RunServiceTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("prod/a", "write prod/a")]
     [InlineData("secret/a", "read secret/a")]
     public async Task A_refused_import_is_audited_and_names_a_refused_key(string key, string words)

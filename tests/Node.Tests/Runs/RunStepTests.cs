@@ -16,6 +16,7 @@ public sealed class RunStepTests
     private const int GrpcMessageBytes = 4 * 1024 * 1024;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("shorten")]
     [InlineData("delete")]
     public async Task A_watcher_with_previous_values_gets_no_response_above_4_MiB(string action)

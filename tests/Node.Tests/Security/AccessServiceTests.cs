@@ -45,6 +45,7 @@ public sealed class AccessServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_explanation_matches_the_decision_of_the_store()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -83,6 +84,7 @@ public sealed class AccessServiceTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_log_and_the_settings_are_for_root()
     {
         await using AuthNode node = await AuthNode.StartAsync("--log-level", "warn");

@@ -25,6 +25,7 @@ public sealed class ChangesLoginTests : IDisposable
     public void Dispose() => File.Delete(_pemFile);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("system:node:n1", false, false, true)]
     [InlineData("system:node:n1", true, true, true)]
     [InlineData("system:node:n1", true, false, false)]

@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Tests.Security;
 public sealed class DoctorLoginTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("Basic cm9vdDpwdw==", "no_token", 0, "no findings")]
     [InlineData("Bearer issued", "no_token", 3, "does not report what it has checked")]
     [InlineData("Basic other", "bad_password", 0, "refused")]

@@ -34,6 +34,7 @@ public sealed class ForwardingMatrixTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("own", true)]
     [InlineData("other", false)]
     public async Task A_user_reaches_only_its_own_keys_and_their_leases(string key, bool isAllowed)

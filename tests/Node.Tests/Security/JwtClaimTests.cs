@@ -73,6 +73,7 @@ public sealed partial class JwtClaimTests : IDisposable
     public void Dispose() => File.Delete(_keyFile);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Claims_are_validated_as_in_etcd()
     {
         await using AuthNode node = await AuthNode.StartAsync("--auth-token", Flag);

@@ -20,6 +20,7 @@ public sealed class JwtTests : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("RS256")]
     [InlineData("RS512")]
     [InlineData("PS256")]
@@ -69,6 +70,7 @@ public sealed class JwtTests : IDisposable
     public void Invalid_options_are_rejected_at_startup(string text) => Assert.Throws<FlagFormatException>(() => TokenOptions.Parse(text));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_key_for_another_algorithm_is_rejected_at_startup()
     {
         TokenOptions rsa = OptionsOf("RS256", "one");
@@ -94,6 +96,7 @@ public sealed class JwtTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("root", "rpw")]
     [InlineData("alice", "apw")]
     public async Task Only_root_keeps_its_leases_with_an_outdated_token(string user, string password)
@@ -152,6 +155,7 @@ public sealed class JwtTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(2)]
@@ -185,6 +189,7 @@ public sealed class JwtTests : IDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_sign_in_ends_all_tokens_of_an_outdated_login_which_does_not_look_signed_out()
     {
         await using AuthNode node = await StartNodeAsync();

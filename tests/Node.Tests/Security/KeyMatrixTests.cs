@@ -63,6 +63,7 @@ public sealed class KeyMatrixTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Requests_without_a_user_or_with_an_invalid_token_are_rejected()
     {
         await using AuthNode node = await AuthNode.StartAsync();

@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Tests.Security;
 public sealed class LaggingMemberTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Permissions_are_checked_in_the_state_after_the_wait_for_a_token()
     {
         await using AuthNode node = await TokenNode.StartAsync();

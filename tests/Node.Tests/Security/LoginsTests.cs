@@ -96,6 +96,7 @@ public sealed class LoginsTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Only_distinct_wrong_passwords_throttle_a_proxy(bool areDistinct)

@@ -21,6 +21,7 @@ public sealed class NamedTokenTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_token_and_its_last_use_outlast_a_restart_and_so_does_its_revocation()
     {
         AuthNode node = await StartAsync();
@@ -54,6 +55,7 @@ public sealed class NamedTokenTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_login_with_a_token_keeps_its_limits_and_name_and_ends_with_it(bool usesJwt)
@@ -82,6 +84,7 @@ public sealed class NamedTokenTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("revoked", true)]
     [InlineData("revoked", false)]
     [InlineData("expired", true)]
@@ -127,6 +130,7 @@ public sealed class NamedTokenTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Only_the_whole_text_is_accepted_and_only_its_hash_is_stored()
     {
         await using AuthNode node = await StartAsync();
@@ -148,6 +152,7 @@ public sealed class NamedTokenTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Users_manage_only_their_own_tokens()
     {
         await using AuthNode node = await StartAsync();
@@ -167,6 +172,7 @@ public sealed class NamedTokenTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_token_creates_no_token_even_after_a_login_with_it()
     {
         await using AuthNode node = await StartAsync();
@@ -180,6 +186,7 @@ public sealed class NamedTokenTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_member_that_cannot_learn_of_revocations_gives_a_token_its_status_but_no_keys()
     {
         ShiftedTime time = new();
@@ -220,6 +227,7 @@ public sealed class NamedTokenTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Users_change_their_own_password_with_the_current_one()
     {
         await using AuthNode node = await StartAsync();

@@ -47,6 +47,7 @@ public sealed class PageLoginTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("new password")]
     [InlineData("rpw")]
     public async Task A_session_ends_when_this_member_applies_a_new_password(string password)
@@ -63,6 +64,7 @@ public sealed class PageLoginTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Wrong_passwords_are_rejected_and_counted()
     {
         // Failures expire within seconds, so their clock stands still.

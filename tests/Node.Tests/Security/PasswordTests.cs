@@ -8,6 +8,7 @@ namespace WebEtcd.Node.Tests.Security;
 public sealed class PasswordTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("", "$2a$06$DCq7YPn5Rq63x1Lad4cll.TV4S6ytwfsfvkgY8jIucDrjc8deX1s.")]
     [InlineData("a", "$2a$06$m0CrhHm10qJ3lXRY.5zDGO3rS2KdeeWLuGmsfGlMfOxih58VYVfxe")]
     [InlineData("password", "$2a$04$abcdefghijklmnopqrstuughE8Ev8uGFaUgY2cNEySvxngrb/Jzdm")]
@@ -17,6 +18,7 @@ public sealed class PasswordTests
 
     /// <summary>Written by releases with their own implementation of bcrypt.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("", "$2a$04$4.le2lL1ZxQf35omMCS2uuVrDpb8LnIiN7X6fog1tPp71trSboGea")]
     [InlineData("root", "$2a$04$X9bwE5mAuCXcpG4h43YT9O0c1cfCApQfk7DOWa/IUGnzBpjWAscAu")]
     [InlineData("p\u00E4ssw\u00F6rd \u2713", "$2a$04$iODrt8cBJ6mbo5hKMGyHiuelFvyVuXW0AlrEr4G38c4ClChpA3uS2")]
@@ -76,6 +78,7 @@ public sealed class PasswordTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Simultaneous_logins_share_a_hash_only_with_the_same_name_and_password()
     {
         using var checker = new PasswordChecker(8, TimeProvider.System);
@@ -117,6 +120,7 @@ public sealed class PasswordTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("", "hashed")]
     [InlineData("plain", "plain")]
     public async Task A_hash_sets_the_password_unless_the_request_has_one(string password, string expected)
@@ -132,6 +136,7 @@ public sealed class PasswordTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("$2a$04$")]
     [InlineData("eA==")]
     public async Task An_invalid_hash_is_refused_and_the_password_stays(string hash)

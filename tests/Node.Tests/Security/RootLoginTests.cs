@@ -21,6 +21,7 @@ public sealed class RootLoginTests : IDisposable
     public void Dispose() => File.Delete(_file);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Members_that_start_at_once_turn_authentication_on()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -66,6 +67,7 @@ public sealed class RootLoginTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_root_from_the_time_without_authentication_gets_the_password(bool hasNoPassword)

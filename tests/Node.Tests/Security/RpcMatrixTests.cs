@@ -72,6 +72,7 @@ public sealed class RpcMatrixTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_user_sees_itself_and_its_own_roles()
     {
         await using AuthNode node = await AuthNode.StartAsync();

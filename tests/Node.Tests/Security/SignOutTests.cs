@@ -53,6 +53,7 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Invalid_and_named_tokens_leave_no_row()
     {
         CreatedToken named = await _node.CreateTokenAsync("alice");
@@ -96,6 +97,7 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("root", "rpw", true)]
     [InlineData("alice", "apw", false)]
     public async Task A_second_sign_in_continues_the_login_of_the_same_user_and_ends_that_of_another(string user, string password, bool continues)
@@ -110,6 +112,7 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, false, false)]
     [InlineData(true, true, true)]
     [InlineData(false, true, true)]
@@ -131,6 +134,7 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Without_a_quorum_another_user_still_ends_the_previous_session()
     {
         AuthState state = _node.Runtime.State.Machine.Auth.State;
@@ -173,6 +177,7 @@ public sealed class SignOutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Rows_are_sent_once_and_again_after_a_restart()
     {
         const int Rows = (2 * SignOutList.MaxRowsPerCall) + 1;

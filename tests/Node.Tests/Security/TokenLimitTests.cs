@@ -11,6 +11,7 @@ public sealed class TokenLimitTests
     private static readonly EtcdError Denied = EtcdErrors.PermissionDenied;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("alice")]
     [InlineData("root")]
     public async Task A_folder_ends_at_its_slash(string user)
@@ -67,6 +68,7 @@ public sealed class TokenLimitTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/app/", false)]
     [InlineData("", true)]
     public async Task A_limited_token_of_root_administers_nothing(string folder, bool isReadOnly)
@@ -100,6 +102,7 @@ public sealed class TokenLimitTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Leases_locks_watches_and_pages_show_nothing_outside_the_folder()
     {
         await using AuthNode node = await StartAsync();

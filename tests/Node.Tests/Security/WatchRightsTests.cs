@@ -12,6 +12,7 @@ public sealed class WatchRightsTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("permission revoked", false)]
     [InlineData("permission only for writing", false)]
     [InlineData("role revoked", true)]
@@ -42,6 +43,7 @@ public sealed class WatchRightsTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_client_gets_all_cancellations_before_the_end_although_they_do_not_fit_into_its_queue()
     {
         const int Watchers = 300;
@@ -59,6 +61,7 @@ public sealed class WatchRightsTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_stream_ends_with_its_user_although_the_user_is_made_anew(bool hasCertificate)
@@ -81,6 +84,7 @@ public sealed class WatchRightsTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("password changed")]
     [InlineData("other user added")]
     [InlineData("other permission revoked")]

@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class AnnouncementWaitTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_health_check_waits_for_the_announcement_or_for_the_limit(bool isAnnounced)

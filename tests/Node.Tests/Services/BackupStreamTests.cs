@@ -42,6 +42,7 @@ public sealed class BackupStreamTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Clients_that_leave_block_neither_other_backups_nor_compactions()
     {
         await using AuthNode node = await StartAsync();

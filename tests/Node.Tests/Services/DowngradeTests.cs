@@ -12,6 +12,7 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class DowngradeTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("3.4")]
     [InlineData("3.4.0")]
     [InlineData("3.4.7")]
@@ -24,6 +25,7 @@ public sealed class DowngradeTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("")]
     [InlineData("3")]
     [InlineData("abc")]
@@ -41,6 +43,7 @@ public sealed class DowngradeTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("3.3")]
     [InlineData("3.5")]
     [InlineData("3.6")]
@@ -53,6 +56,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Only_one_downgrade_runs_until_it_is_cancelled()
     {
         await using AuthNode node = await StartAsync();
@@ -69,6 +73,7 @@ public sealed class DowngradeTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_unknown_action_is_an_unknown_method()
     {
         await using AuthNode node = await StartAsync();

@@ -37,6 +37,7 @@ public sealed class LargeRangeTests
     ];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Responses_over_the_network_equal_those_of_the_service()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -59,6 +60,7 @@ public sealed class LargeRangeTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_response_that_is_cut_within_a_message_resets_the_stream()
     {
         await using AuthNode node = await AuthNode.StartAsync();

@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class LockOriginTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_origin_of_a_lock_is_recorded()
     {
         await using AuthNode node = await AuthNode.StartAsync();

@@ -15,6 +15,7 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class MemberChangeCheckTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, true)]
     [InlineData(2, false)]
     public async Task A_refusal_is_final_only_if_it_outlasts_a_read_round(int refusals, bool passes)
@@ -29,6 +30,7 @@ public sealed class MemberChangeCheckTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_caller_is_checked_again_before_the_second_refusal()
     {
         await using AuthNode node = await AuthNode.StartAsync();

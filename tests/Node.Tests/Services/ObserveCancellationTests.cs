@@ -8,6 +8,7 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class ObserveCancellationTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_observer_that_is_cancelled_between_two_responses_ends()
     {
         await using AuthNode node = await AuthNode.StartAsync();

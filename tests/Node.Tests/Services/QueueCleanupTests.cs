@@ -69,6 +69,7 @@ public sealed class QueueCleanupTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task The_late_cleanup_of_a_repeated_call_keeps_the_key_only_if_it_has_reached_the_head(bool isAtHead)
@@ -116,6 +117,7 @@ public sealed class QueueCleanupTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, "later")]
     [InlineData(false, "delayed")]
     public async Task A_delayed_change_of_the_value_replaces_a_later_one_only_if_its_client_still_waits(bool isCancelled, string expected)

@@ -65,6 +65,7 @@ public sealed class RangeStreamTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_stream_reads_one_revision_during_writes(bool namesRevision)

@@ -12,6 +12,7 @@ public sealed class ExportCausesTests
     private static readonly MadeCertificate s_certificate = MadeCertificate.Create("collector", null, new CertificateTraits());
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("grpc", "http", false, false, "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf")]
     [InlineData("http/protobuf", "http", true, false, "OTEL_EXPORTER_OTLP_PROTOCOL=grpc")]
     [InlineData("grpc", "http", true, true, "give an https:// address")]

@@ -75,6 +75,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("gRPC", "traceparent", "etcdserverpb.KV/Put")]
     [InlineData("gateway", "traceparent", "etcdserverpb.KV/Put")]
     [InlineData("gateway", "Grpc-Metadata-Traceparent", "etcdserverpb.KV/Put")]
@@ -100,6 +101,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_error_leaves_its_code_and_not_its_text()
     {
         await SendAsync(HttpMethod.Get, $"/api/v1/keys/{Secret}");
@@ -116,6 +118,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_request_that_its_client_abandons_is_no_success()
     {
         using (var client = new TcpClient("127.0.0.1", _http.BaseAddress!.Port))
@@ -133,6 +136,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Probes_and_streams_get_no_span()
     {
         foreach (string path in (string[])["/health", "/livez", "/readyz", "/metrics", "/version", "/api/v1/watch?timeout=1"])
@@ -148,6 +152,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("nonsense", 3, false, false)]
     [InlineData(Parent, 3, true, true)]
     [InlineData(Parent, 5000, true, false)]
@@ -161,6 +166,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("https", "https")]
     [InlineData(Secret, "http")]
     public void The_scheme_is_one_of_two_words(string sent, string recorded)
@@ -173,6 +179,7 @@ public sealed class RequestSpansTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Many_writes_of_one_request_add_a_limited_number_of_steps()
     {
         using Activity span = new RequestSpans(_source).StartRpc("service", "method", new HeaderDictionary())!;

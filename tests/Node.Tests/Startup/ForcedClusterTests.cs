@@ -45,6 +45,7 @@ public sealed class ForcedClusterTests
 
     /// <summary>Members 1 and 2 are founded by entries 1 and 2, which are committed. Entry 3 is a write, and entry 4 removes a member.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(2, 4)]
     [InlineData(9, 5)]
     [InlineData(1, 4)]

@@ -18,6 +18,7 @@ public sealed class TornBatchTests
     private static readonly IReadOnlyList<Entry> Bootstrap = ClusterStart.FirstEntries([Member(1), Member(2), Member(3)]);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_member_starts_at_most_one_change_behind_its_log()
     {
         Entry[] batch = [Add(3, 4, id: 4), Add(3, 5, id: 5), Write(3, 6, bytes: 1500)];
@@ -45,6 +46,7 @@ public sealed class TornBatchTests
 
     /// <summary>After the three bootstrap entries, each c is a change and each w is a write.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("ww", 3, 3)]
     [InlineData("wcw", 3, 3)]
     [InlineData("cwc", 5, 5)]
@@ -65,6 +67,7 @@ public sealed class TornBatchTests
 
     /// <summary>The forced batch replaces the uncommitted removal of this member. The padding moves the tear.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_torn_forced_start_can_be_repeated()
     {
         HashSet<(int Entries, ulong Commit)> tears = [];

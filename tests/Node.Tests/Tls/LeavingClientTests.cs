@@ -12,6 +12,7 @@ public sealed class LeavingClientTests
 {
     /// <summary>Whether unsent bytes remain depends on the order in which the server's tasks see the reset, so many clients leave.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_client_that_leaves_in_the_middle_of_a_response_causes_no_error_in_the_log()
     {
         await using ListeningNode node = await ListeningNode.StartAsync();

@@ -48,6 +48,7 @@ public sealed class SecretPortTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("user", "peer", "it is a certificate for the client port, not a member's")]
     [InlineData("server", "peer", "it is a certificate for the client port, not a member's")]
     [InlineData("none", "peer", "it shows none")]
@@ -80,6 +81,7 @@ public sealed class SecretPortTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("--peer-cert-file=OWN --peer-key-file=KEY --peer-trusted-ca-file=COMPANY", "+--peer-cert-file=OWN --peer-key-file=KEY --peer-trusted-ca-file=COMPANY")]
     [InlineData("+--peer-cert-file=OWN --peer-key-file=KEY --peer-trusted-ca-file=COMPANY --peer-cert-allowed-cn=own", "+--peer-trusted-ca-file=COMPANY")]
     [InlineData("+--peer-trusted-ca-file=COMPANY", "+")]
@@ -129,6 +131,7 @@ public sealed class SecretPortTests : IDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("user")]
     [InlineData("respelled user")]
     public async Task An_old_copy_of_the_public_file_does_not_keep_an_ended_generation(string shown)

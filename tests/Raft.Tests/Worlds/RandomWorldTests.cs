@@ -9,6 +9,7 @@ public sealed class RandomWorldTests(ITestOutputHelper output)
     private const int QuickWorlds = 300;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Committed_entries_are_never_lost_and_a_healed_group_makes_progress()
     {
         int[] seeds = [.. SeedRange.Of(SeedsVariable, LongRun.Count(QuickWorlds, medium: 2000, large: 10_000))];

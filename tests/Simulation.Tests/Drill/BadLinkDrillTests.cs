@@ -10,6 +10,7 @@ public sealed class BadLinkDrillTests
     private const int Seed = 1;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, "Check the state of the backup on the leader")]
     [InlineData(true, "This member has no leader, so resolve that first.")]
     public void A_member_behind_a_bad_link_neither_calls_saved_changes_lost_nor_blames_the_place(bool isCutOff, string nextStep)

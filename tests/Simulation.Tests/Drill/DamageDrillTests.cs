@@ -24,6 +24,7 @@ public sealed class DamageDrillTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_damaged_majority_that_has_just_resumed_still_waits_for_a_person() => JoinSeeds.RunAll(
         [1], output, seed => DrillRun.RunWithDamage(seed, plant: null, damage => [damage.JudgeResumedMajority], size: 3).Checks.Counts);
 

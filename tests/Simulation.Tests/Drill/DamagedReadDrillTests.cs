@@ -83,6 +83,7 @@ public sealed class DamagedReadDrillTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Each_way_meets_a_damaged_value_that_no_start_reads()
     {
         KeyValue pair = PairsOf("cold")[1];

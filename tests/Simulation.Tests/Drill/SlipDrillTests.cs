@@ -37,6 +37,7 @@ public sealed class SlipDrillTests(ITestOutputHelper output)
         Find(new UnknownRemoval(), nameof(SlipEpisodes.LoseAllButRemoved), "was removed from its cluster");
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_plan_that_leaves_the_default_peer_URL_is_found() =>
         Find(new WithoutSteps(StepKind.Update), nameof(SlipEpisodes.RestoreEachAlone), "has no effect");
 

@@ -47,6 +47,7 @@ public sealed class EventTextTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_replacement_of_a_damaged_leader_is_found_without_texts()
     {
         ClusterView view = ViewOf(DrillRun.RunWithDamage(seed: 1, plant: null, damage => [damage.FlipOnLeaderToo], size: 5));

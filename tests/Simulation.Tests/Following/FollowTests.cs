@@ -33,6 +33,7 @@ public sealed class FollowTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_copy_pauses_while_its_memory_is_full_and_goes_on_when_there_is_room()
     {
         using var run = new FollowRun(seed: 1, settings: WorldSettings.Quiet(founders: 1));

@@ -46,6 +46,7 @@ public sealed class JoinTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(3)]
     [InlineData(4)]
     public void The_same_seed_gives_the_same_world(int seed) => Assert.Equal(JoinRun.Run(seed).World.Trace.Hash, JoinRun.Run(seed).World.Trace.Hash);

@@ -13,6 +13,7 @@ public sealed class LeaseScenarioTests
     private const long Millisecond = WorldSettings.Millisecond;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(100)]
     [InlineData(1000)]
     [InlineData(5000)]
@@ -229,6 +230,7 @@ public sealed class LeaseScenarioTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_follower_forwards_a_burst_within_the_call_limit_and_its_renewals_share_their_clearings()
     {
         using LeaseWorld world = Start();

@@ -48,6 +48,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1)]
     [InlineData(2)]
     public void A_link_that_is_too_busy_for_the_handover_refuses_the_removal_until_it_is_free(ulong asked)
@@ -67,6 +68,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, 550)]
     [InlineData(2, 550)]
     [InlineData(1, 2200)]
@@ -88,6 +90,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1, 1, 400)]
     [InlineData(2, 1, 400)]
     [InlineData(1, 2, 550)]
@@ -150,6 +153,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1200, true, 400)]
     [InlineData(550, false, 200)]
     public void A_slow_leader_is_removed_also_beside_more_puts_than_its_window_of_appends_holds(int syncMs, bool isOnce, int largePuts)
@@ -162,6 +166,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_leader_that_exits_without_waiting_for_the_voter_is_found()
     {
         MoveWorld world = Slowed(syncMs: 550, isOnce: false, largePuts: 48);
@@ -173,6 +178,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_removed_leader_exits_soon_after_the_voter_has_refused_it()
     {
         MoveWorld world = Slowed(syncMs: 1200, isOnce: true, largePuts: 48);
@@ -188,6 +194,7 @@ public sealed class LeaderRemovalTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_removed_leader_that_cannot_reach_the_voter_exits_after_20_seconds()
     {
         MoveWorld world = Slowed(syncMs: 1200, isOnce: true, largePuts: 48);

@@ -19,6 +19,7 @@ public sealed class DeposedLeaderTests
     private const int StepBytes = 56;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_torn_batch_never_commits_the_entry_that_it_replaces()
     {
         int tornBatches = 0;

@@ -30,6 +30,7 @@ public sealed class HangingDiskTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public void A_member_answers_ahead_of_its_disk_and_a_power_cut_of_all_loses_nothing(bool isLeader)
@@ -98,6 +99,7 @@ public sealed class HangingDiskTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Reads_do_not_repeat_a_probe_whose_answer_waits_for_the_disk()
     {
         const int Reads = 100;

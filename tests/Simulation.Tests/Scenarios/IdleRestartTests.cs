@@ -7,6 +7,7 @@ namespace WebEtcd.Simulation.Tests.Scenarios;
 public sealed class IdleRestartTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_follower_that_restarts_in_an_idle_cluster_reports_the_term_and_commit_index_of_its_leader()
     {
         var world = new SimulatedWorld(1, WorldSettings.Quiet(founders: 3), new Tampering());

@@ -14,9 +14,11 @@ public sealed class InFlightWriteTests
     private const int Seeds = 30;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_forwarded_write_is_applied_once_when_the_leader_crashes() => Assert.All(Enumerable.Range(1, Seeds), seed => Assert.Null(Write(seed, hasDied: true)));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_forwarded_write_is_applied_once_when_the_leader_resumes() => Assert.All(Enumerable.Range(1, Seeds), seed => Assert.Null(Write(seed, hasDied: false)));
 
     [Fact]

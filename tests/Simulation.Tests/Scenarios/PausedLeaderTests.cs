@@ -22,6 +22,7 @@ public sealed class PausedLeaderTests
     public void Without_confirmed_leadership_a_resumed_leader_returns_an_outdated_read() => Assert.Contains("shows less than what had been seen", ReadAfterPause(new StaleReads()), StringComparison.Ordinal);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_resumed_leader_renews_no_lease_that_the_new_leader_lets_expire() => Assert.All(Enumerable.Range(1, 10), seed => Assert.Null(RenewAfterPause(new Tampering(), seed)));
 
     [Fact]
@@ -30,10 +31,12 @@ public sealed class PausedLeaderTests
         Assert.Contains(Enumerable.Range(1, 10), seed => RenewAfterPause(new UnconfirmedRenewals(), seed)?.Contains("is over, which member", StringComparison.Ordinal) == true);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_leader_that_waits_for_its_disk_renews_no_lease_that_the_new_leader_lets_expire() =>
         Assert.All(Enumerable.Range(1, 10), seed => Assert.Null(RenewDuringStall(new Tampering(), seed)));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Without_confirmed_leadership_a_waiting_leader_renews_an_expired_lease() =>
         Assert.All(Enumerable.Range(1, 10), seed => Assert.Contains("is over, which member", RenewDuringStall(new UnconfirmedRenewals(), seed) ?? "", StringComparison.Ordinal));
 

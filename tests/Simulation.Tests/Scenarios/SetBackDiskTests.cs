@@ -20,6 +20,7 @@ public sealed class SetBackDiskTests
     private const int LostWrites = 20;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0, false, true, "leader of term")]
     [InlineData(2 * LostWrites, false, true, "leader of term")]
     [InlineData(3 * LostWrites, true, true, "leader of term")]
@@ -46,6 +47,7 @@ public sealed class SetBackDiskTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_stores_show_what_the_logs_cannot()
     {
         SimulatedWorld world = SetBack(laterWrites: 2 * LostWrites, compactsLog: false, Responses(hasMarks: false));
@@ -56,6 +58,7 @@ public sealed class SetBackDiskTests
 
     /// <summary>Both timelines have the same term and commit index, and the leader gets only the newest member's request.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
     public void Only_without_its_mark_does_a_member_of_another_timeline_confirm_its_own_read(bool hasMark)
@@ -77,6 +80,7 @@ public sealed class SetBackDiskTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_alarm_that_a_client_raises_stops_no_member()
     {
         SimulatedWorld world = FoundAndStop(compactsLog: false, Responses(hasMarks: true));

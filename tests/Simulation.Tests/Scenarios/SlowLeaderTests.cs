@@ -36,6 +36,7 @@ public sealed class SlowLeaderTests
         Assert.Contains(Enumerable.Range(1, 5), seed => Judge(members, seed, new KeptLeadership()) is not null);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Leadership_stays_where_it_is_while_all_disks_are_slow()
     {
         SimulatedWorld world = Begin(members: 3, seed: 1, new Tampering());

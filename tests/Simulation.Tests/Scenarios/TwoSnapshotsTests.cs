@@ -15,6 +15,7 @@ public sealed class TwoSnapshotsTests
     private const ulong Behind = 3;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false)]
     [InlineData(true)]
     public void A_second_snapshot_does_not_harm_a_member_that_has_not_installed_the_first(bool isSecondComplete)

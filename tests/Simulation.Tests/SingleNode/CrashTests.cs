@@ -33,6 +33,7 @@ public sealed class CrashTests
     });
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(FaultSeedData))]
     public Task A_disk_that_fails_stops_the_node_and_loses_nothing(int seed) => Seeds.ReplayableAsync(seed, async () =>
     {
@@ -48,6 +49,7 @@ public sealed class CrashTests
     });
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_sync_that_fails_stops_the_node()
     {
         // How requests share batches decides which operation has which number, so the test tries numbers until both kinds were hit.
@@ -87,6 +89,7 @@ public sealed class CrashTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

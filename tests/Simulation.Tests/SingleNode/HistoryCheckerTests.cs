@@ -27,6 +27,7 @@ public sealed class HistoryCheckerTests : IAsyncLifetime
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_true_history_passes()
     {
         Assert.Null(HistoryChecker.Check(_history, _state));
@@ -59,6 +60,7 @@ public sealed class HistoryCheckerTests : IAsyncLifetime
         history => FirstPut(history).Kv.Value = ByteString.CopyFromUtf8(FirstPut(history).Kv.Value.ToStringUtf8() + "x"), _state, "expected");
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("value")]
     [InlineData("version")]
     [InlineData("create")]
@@ -75,6 +77,7 @@ public sealed class HistoryCheckerTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_key_that_is_missing_from_the_state_is_found() => Finds(_ => { }, _state with { Keys = [.. _state.Keys.Skip(1)] }, "the keys should be");
 
     [Fact]
@@ -108,6 +111,7 @@ public sealed class HistoryCheckerTests : IAsyncLifetime
         history => history.Operations.Single(operation => operation.Id == Writes().Last().Id).Revision = Writes().First().Revision, _state, "revision");
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_stale_read_is_found() => Finds(
         history =>
         {

@@ -35,6 +35,7 @@ public sealed class LoneMemberTests
         Seeds.ReplayableAsync(seed, async () => Assert.Null(await FindViolationAsync(seed, LoneMember.Read)));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_rule_that_overlooks_the_log_after_the_checkpoint_is_found()
     {
         static LoneMember? Overlook(NodeStorage storage) =>

@@ -19,6 +19,7 @@ public sealed class LeaseModelTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_hundred_thousand_leases_are_cheap()
     {
         const int Count = 100_000;

@@ -106,6 +106,7 @@ public sealed class ByteLimitTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Members_that_restart_or_compact_at_other_times_decide_alike()
     {
         string[] folders = ["a/", "a/b/", "c/"];

@@ -19,6 +19,7 @@ public sealed class HistoryModelTests
     public static TheoryData<int> AllSeeds() => [.. Enumerable.Range(1, Seeds)];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(AllSeeds))]
     public void The_state_machine_agrees_with_a_plain_history(int seed)
     {

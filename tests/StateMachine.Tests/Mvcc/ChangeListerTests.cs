@@ -126,6 +126,7 @@ public sealed class ChangeListerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void One_call_finds_a_match_behind_more_changes_than_the_largest_page()
     {
         Put("gone", 1, "ann");
@@ -144,6 +145,7 @@ public sealed class ChangeListerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Kinds_that_only_records_show_are_filtered_in_several_batches()
     {
         const int Keys = 20_000;

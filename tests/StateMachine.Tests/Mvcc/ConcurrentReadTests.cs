@@ -23,6 +23,7 @@ public sealed class ConcurrentReadTests
     private int _reads;
 
     [Fact(Timeout = 120_000)]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Readers_see_whole_revisions_beside_writes_and_compactions()
     {
         WriteAll(0);

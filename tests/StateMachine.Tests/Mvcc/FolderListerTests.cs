@@ -87,6 +87,7 @@ public sealed class FolderListerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_folder_of_a_hundred_thousand_keys_is_counted_and_passed_over()
     {
         for (int i = 0; i < 100_000; i++)
@@ -114,6 +115,7 @@ public sealed class FolderListerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_filter_looks_at_a_bounded_number_of_keys_for_a_page_and_goes_on_with_the_next()
     {
         for (int i = 0; i < (FolderLister.ScanBudget * 5) / 2; i++)

@@ -10,6 +10,7 @@ public sealed class HistoryViewTests
     private const long Lease = 1L << 50;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_index_knows_the_records_of_a_backup_and_their_lengths()
     {
         for (int seed = 1; seed <= 20; seed++)

@@ -7,6 +7,7 @@ namespace WebEtcd.StateMachine.Tests.Mvcc;
 public sealed class PrefixSortTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Keys_that_share_prefixes_or_end_with_zeros_are_in_byte_order()
     {
         byte[] alphabet = [0, 0, 0, 1, 0x80, 0xFF];

@@ -7,6 +7,7 @@ public sealed class RevisionHistoryTests
     private readonly HistorySpace _space = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Histories_that_share_arrays_keep_their_own_revisions()
     {
         var random = new Random(1);

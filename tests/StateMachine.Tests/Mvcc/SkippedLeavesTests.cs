@@ -50,6 +50,7 @@ public sealed class SkippedLeavesTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Leaves_that_were_all_changed_after_the_page_are_taken_in_a_scattered_order()
     {
         const int parents = 12;
@@ -70,6 +71,7 @@ public sealed class SkippedLeavesTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(0)]
     [InlineData(2)]
     [InlineData(1000)]

@@ -14,6 +14,7 @@ public sealed class WholeRevisionTests
     private readonly TestMachine _machine = new(TestState.Options with { QuotaBytes = -1 });
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Pages_never_show_half_a_transaction()
     {
         for (int seed = 1; seed <= 20; seed++)

@@ -16,6 +16,7 @@ public sealed class NoteTests
     private long NoteBytes => IndexSize.BytesOf(_noted.Machine) - IndexSize.BytesOf(_plain.Machine);
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Notes_count_in_memory_and_in_no_quota_or_hash()
     {
         Write(i => $"k{i % 10}");
@@ -33,6 +34,7 @@ public sealed class NoteTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_compaction_frees_old_notes_and_keeps_that_of_a_current_value()
     {
         Write(i => i == 0 ? "kept" : "busy");

@@ -112,6 +112,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Equal_states_have_equal_tables_with_origins_too()
     {
         Fill(5000);
@@ -122,6 +123,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_compaction_removes_exactly_the_origins_of_compacted_revisions()
     {
         Dictionary<long, ChangeOrigin?> expected = Fill(10_000, keys: 100);
@@ -144,6 +146,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_backup_takes_the_origins_along()
     {
         Dictionary<long, ChangeOrigin?> expected = Fill(5000);
@@ -164,6 +167,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_release_without_origins_passes_over_the_records_of_blocks()
     {
         Fill(5000);
@@ -182,6 +186,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_snapshot_of_a_leader_without_origins_keeps_the_known_ones()
     {
         Dictionary<long, ChangeOrigin?> expected = Fill(5000);
@@ -194,6 +199,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Many_compactions_leave_few_blocks()
     {
         for (int round = 0; round < 60; round++)
@@ -213,6 +219,7 @@ public sealed class OriginLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_million_revisions_take_less_than_four_bytes_each()
     {
         var log = new OriginLog();

@@ -17,6 +17,7 @@ public sealed class WrongClockTests
     private OriginLog Log => _machine.Machine.Kv.Origins;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(Year, 1)]
     [InlineData(Year, 2500)]
     [InlineData(Hour, 2500)]

@@ -6,6 +6,7 @@ namespace WebEtcd.StateMachine.Tests.Watch;
 public sealed class IntervalTreeTests
 {
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_tree_agrees_with_a_list_after_random_changes()
     {
         for (int seed = 1; seed <= 60; seed++)

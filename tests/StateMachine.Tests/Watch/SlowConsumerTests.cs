@@ -251,6 +251,7 @@ public sealed class SlowConsumerTests
 
     /// <summary>Allocations stand for the work, because they do not depend on the machine's speed.</summary>
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(128)]
     [InlineData(int.MaxValue)]
     public void The_work_for_a_streams_parked_watchers_grows_with_their_number(int room)
@@ -283,6 +284,7 @@ public sealed class SlowConsumerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Parked_watchers_need_few_passes_over_the_history_while_the_sink_has_room()
     {
         const int Watchers = 16_000;

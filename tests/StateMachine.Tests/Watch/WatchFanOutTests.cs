@@ -49,6 +49,7 @@ public sealed class WatchFanOutTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Ten_thousand_watchers_catch_up_together()
     {
         var history = new MemoryHistory();

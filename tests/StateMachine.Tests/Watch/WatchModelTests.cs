@@ -8,6 +8,7 @@ public sealed class WatchModelTests(ITestOutputHelper output)
 
     /// <summary>Seeds to run, as "from-to". The default is for every build; set more for a long run, or one seed to repeat it.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Random_actions_never_break_a_guarantee_of_watches()
     {
         string[] range = (Environment.GetEnvironmentVariable(SeedsVariable) ?? "1-400").Split('-');

@@ -40,6 +40,7 @@ public sealed class BoltFileTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Written_records_are_read_in_order()
     {
         for (int seed = 0; seed < Seeds; seed++)
@@ -61,6 +62,7 @@ public sealed class BoltFileTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Damage_is_an_error_of_the_file_and_never_another()
     {
         MemoryFile file = Write(Content(new Random(1)));

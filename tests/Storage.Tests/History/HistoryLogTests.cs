@@ -41,6 +41,7 @@ public sealed class HistoryLogTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_oldest_go_when_there_are_too_many_bytes()
     {
         const long MaxBytes = 320 * 1024;

@@ -46,6 +46,7 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(7, 0)]
     [InlineData(8, 1)]
     public void A_compaction_of_changes_that_came_while_the_tab_was_hidden_is_named(int compacted, int notices)
@@ -63,6 +64,7 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_compaction_of_changes_that_were_shown_needs_no_notice()
     {
         IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");

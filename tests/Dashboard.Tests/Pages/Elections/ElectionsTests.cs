@@ -64,6 +64,7 @@ public sealed class ElectionsTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_election_appears_by_itself()
     {
         await using DashboardContext context = new(members: 3);
@@ -74,6 +75,7 @@ public sealed class ElectionsTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_leader_that_was_just_killed_is_not_praised_for_its_time()
     {
         await using DashboardContext context = new(members: 3);
@@ -131,6 +133,7 @@ public sealed class ElectionsTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_replay_is_told_of_each_failure_but_that_of_the_leader_which_it_shows()
     {
         await using DashboardContext context = Killed();
@@ -175,6 +178,7 @@ public sealed class ElectionsTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/ui/elections?term=1&span=5m", "/ui/cluster?term=1&span=5m")]
     [InlineData("/ui/members?do=remove&member=2", "/ui/cluster?do=remove&member=2")]
     [InlineData("/ui/playground", "/ui/cluster")]

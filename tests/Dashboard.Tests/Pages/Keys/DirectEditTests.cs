@@ -47,6 +47,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_list_holds_still_while_a_field_is_open_and_says_so()
     {
         const string Note = "Paused while you edit a value.";
@@ -63,6 +64,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, 1)]
     [InlineData(false, 2)]
     public async Task A_saved_value_shows_at_once_but_moves_no_row_while_the_next_field_is_open(bool opensNext, int rowCount)
@@ -146,6 +148,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/a/other")]
     [InlineData("/b")]
     public async Task Typed_text_waits_when_its_key_is_deleted(string otherKey)
@@ -193,6 +196,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("[1]")]
     [InlineData("[1")]
     public void The_editor_asks_before_broken_json_overwrites_another_change(string first)
@@ -321,6 +325,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/a/host ", "The name ends with a space.")]
     [InlineData("/a/ host", "The name begins with a space.")]
     [InlineData("/b /host", "A folder ends with a space.")]

@@ -106,6 +106,7 @@ public sealed class KeysTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("a +e +d", "a b c")]
     [InlineData("a +e b +d", "a e")]
     [InlineData("a +e b +b", "a b c d e")]

@@ -24,6 +24,7 @@ public sealed class ReplaceTests : IAsyncDisposable
     private string Values => string.Join('|', _context.Store.All().Select(kv => kv.Value.ToStringUtf8()));
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Invalid_results_are_marked_and_binary_and_masked_values_are_counted()
     {
         IRenderedComponent<KeysPage> page = Search();
@@ -50,6 +51,7 @@ public sealed class ReplaceTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_dry_run_names_its_folders_and_a_change_on_a_later_page_of_its_table()
     {
         for (int i = 0; i < 110; i++)

@@ -44,6 +44,7 @@ public sealed class LogsHistoryTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_file_has_all_lines_oldest_first_and_is_for_root()
     {
         await using PageHost host = await PageHost.StartAsync();

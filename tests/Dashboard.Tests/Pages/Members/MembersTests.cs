@@ -86,6 +86,7 @@ public sealed class MembersTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_leader_is_moved_from_the_page_of_any_member()
     {
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster?do=move-leader&member=2");

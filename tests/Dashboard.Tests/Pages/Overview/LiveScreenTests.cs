@@ -36,6 +36,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_store_that_does_not_change_is_not_read_again()
     {
         Open();
@@ -45,6 +46,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_slow_read_delays_the_next_one()
     {
         _changes.OnRead = () => _time.Step(TimeSpan.FromMilliseconds(100));
@@ -59,6 +61,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_read_that_hangs_does_not_stop_the_rest_of_the_page()
     {
         IRenderedComponent<OverviewPage> page = Open();
@@ -85,6 +88,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void After_a_failed_read_the_rows_are_called_the_last_known_until_a_read_succeeds()
     {
         IRenderedComponent<OverviewPage> page = Open();
@@ -99,6 +103,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_changes_hold_still_under_the_keyboard_focus_and_say_so()
     {
         IRenderedComponent<OverviewPage> page = Open();

@@ -144,6 +144,7 @@ public sealed class OverviewTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(ClusterEventKind.QuotaNearlyFull, "warn", "warning")]
     [InlineData(ClusterEventKind.AlarmRaised, "bad", "problem")]
     [InlineData(ClusterEventKind.AlarmDisarmed, "good", "good")]

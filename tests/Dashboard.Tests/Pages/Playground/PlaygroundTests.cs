@@ -55,6 +55,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_user_who_loses_the_role_root_is_refused_and_then_loses_the_buttons()
     {
         FakeCallers callers = new() { AnybodyIs = "ann" };
@@ -71,6 +72,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_open_page_Cluster_follows_the_role_root()
     {
         FakeCallers callers = new() { AnybodyIs = "ann" };

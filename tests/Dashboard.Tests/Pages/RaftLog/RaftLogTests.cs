@@ -89,6 +89,7 @@ public sealed class RaftLogTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_refused_user_gets_the_reason()
     {
         _context.Log.Failure = EtcdErrors.PermissionDenied;

@@ -76,6 +76,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_change_of_too_many_keys_is_not_undone_in_part()
     {
         await using DashboardContext context = new();
@@ -144,6 +145,7 @@ public sealed class RestoreTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Large_values_are_restored_in_separate_transactions()
     {
         await using DashboardContext context = new();

@@ -30,6 +30,7 @@ public sealed class RunUndoTests : IAsyncDisposable
     private string[] Content => [.. _context.Store.All().Select(kv => $"{kv.Key.ToStringUtf8()}={kv.Value.ToStringUtf8()} {kv.Lease}")];
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_result_of_a_run_undoes_it_also_where_the_history_has_no_marks()
     {
         string[] before = Content;
@@ -46,6 +47,7 @@ public sealed class RunUndoTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Changes_shows_a_run_as_one_line_and_pages_past_it_without_a_gap()
     {
         Rename();
@@ -64,6 +66,7 @@ public sealed class RunUndoTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Keys_that_were_changed_since_are_named_and_left_alone()
     {
         Rename();
@@ -80,6 +83,7 @@ public sealed class RunUndoTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Changes_of_others_between_the_transactions_of_a_run_are_not_undone()
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/old/");
@@ -102,6 +106,7 @@ public sealed class RunUndoTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_run_is_not_undone_in_part_after_a_compaction()
     {
         Rename();

@@ -97,6 +97,7 @@ public sealed class UnfinishedRunTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_undo_ends_an_unfinished_run()
     {
         CutShort();

@@ -18,6 +18,7 @@ public sealed class TxnTypingTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_secret_stays_out_of_the_address_and_is_written()
     {
         await using DashboardContext context = new();

@@ -47,6 +47,7 @@ public sealed class UsersTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_root_without_password_is_created_again()
     {
         _context.Access.AddUser("root", false, "root");

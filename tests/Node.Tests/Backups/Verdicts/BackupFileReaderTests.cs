@@ -35,6 +35,7 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_wrong_key_is_no_damage_and_is_tried_on_few_files()
     {
         ChainCopy copy = chains.Copy(isEncrypted: true);
@@ -61,6 +62,7 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task An_unencrypted_piece_in_an_encrypted_chain_fails_the_list_as_it_fails_the_restore()
     {
         ChainCopy copy = chains.Copy(isEncrypted: true);
@@ -91,6 +93,7 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, "no space")]
     [InlineData(true, "Check the local disk")]
     public async Task An_error_of_the_local_disk_is_no_verdict(bool flipsBit, string words)
@@ -132,6 +135,7 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_restore_of_a_time_says_to_try_again()
     {
         ChainCopy copy = chains.Copy(isEncrypted: false);

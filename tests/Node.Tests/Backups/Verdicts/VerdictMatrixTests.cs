@@ -39,6 +39,7 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
     public static MatrixTheoryData<Target, Fault, bool> Cases => new(Enum.GetValues<Target>(), Enum.GetValues<Fault>(), [false, true]);
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Cases))]
     public async Task The_list_and_doctor_predict_the_restore(Target target, Fault fault, bool isEncrypted)
     {

@@ -16,6 +16,7 @@ public sealed class ReleasedHistoryTests
 
     /// <summary>n2 restarts, n3 is made leader and killed, n4 is added and promoted, n2 is removed, and n4 gets another URL.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Changes_by_hand_are_read_from_stored_events()
     {
         (ulong n1, ulong n2, ulong n3, ulong n4) = (0x28830214a0e740ad, 0xff899b30c6f59ca4, 0xa95007031035bc09, 0x99a25885dbc0805d);

@@ -75,6 +75,7 @@ public sealed class SampleHistoryTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Aggregated_samples_replace_deleted_ones()
     {
         const int Bound = 1 << 20;

@@ -11,6 +11,7 @@ public sealed class CurrentRightsTests
     public static TheoryData<string> Changes => ["role", "limit", "member", "named token", "own password"];
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Changes))]
     public async Task A_page_changes_nothing_without_a_leader(string change)
     {
@@ -24,6 +25,7 @@ public sealed class CurrentRightsTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("role")]
     [InlineData("limit")]
     [InlineData("member")]
@@ -35,6 +37,7 @@ public sealed class CurrentRightsTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Refusals_that_need_no_quorum_keep_their_errors()
     {
         await using AuthNode node = await TokenNode.StartAsync();

@@ -22,6 +22,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     private AuthCluster Standby => clusters.Standby;
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Endings))]
     public async Task A_request_in_flight_on_the_applying_member_revives_nothing(Ending ending)
     {
@@ -54,6 +55,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(Endings))]
     public async Task A_lagging_member_changes_nothing_for_access_that_has_ended(Ending ending)
     {
@@ -96,6 +98,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [MemberData(nameof(StandbyEndings))]
     public async Task An_ending_holds_on_a_standby_that_copies_it(Ending ending)
     {
@@ -207,6 +210,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_watch_by_named_token_outlasts_a_snapshot_with_a_new_password()
     {
         (Access access, CallContext login) = await SignInAsync(Ending.RevokedNamedToken, Main);

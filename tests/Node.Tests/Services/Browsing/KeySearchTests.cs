@@ -23,6 +23,7 @@ public sealed class KeySearchTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_search_reads_one_revision()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -49,6 +50,7 @@ public sealed class KeySearchTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Users_find_only_keys_that_they_may_read()
     {
         await using AuthNode node = await AuthNode.StartAsync();

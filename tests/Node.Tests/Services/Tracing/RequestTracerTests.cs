@@ -42,6 +42,7 @@ public sealed class RequestTracerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_put_among_equal_ones_has_its_own_revision_and_leaves_no_recording()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -60,6 +61,7 @@ public sealed class RequestTracerTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_put_that_the_state_machine_refuses_has_no_revision()
     {
         await using AuthNode node = await AuthNode.StartAsync();

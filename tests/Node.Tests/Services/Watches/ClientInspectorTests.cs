@@ -53,6 +53,7 @@ public sealed class ClientInspectorTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_filter_finds_a_client_that_does_not_read()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -73,6 +74,7 @@ public sealed class ClientInspectorTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Pages_list_each_of_many_watches_once()
     {
         await using AuthNode node = await AuthNode.StartAsync();
@@ -92,6 +94,7 @@ public sealed class ClientInspectorTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Connections_are_counted_and_named_after_the_user_of_the_last_call()
     {
         await using AuthNode node = await AuthNode.StartAsync();

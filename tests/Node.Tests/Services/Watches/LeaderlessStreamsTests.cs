@@ -13,6 +13,7 @@ public sealed class LeaderlessStreamsTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_member_that_has_diverged_ends_the_open_watches_of_clients_but_not_those_of_pages()
     {
         await using AuthNode node = await AuthNode.StartAsync("--election-timeout", "1000");

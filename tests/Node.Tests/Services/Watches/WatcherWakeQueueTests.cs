@@ -10,6 +10,7 @@ public sealed class WatcherWakeQueueTests
 {
     /// <summary>Each writer waits until its response is read, so the queue often becomes empty at the moment when another writer adds a reader.</summary>
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_reader_that_is_added_while_the_queue_empties_is_woken()
     {
         const int Writers = 3;

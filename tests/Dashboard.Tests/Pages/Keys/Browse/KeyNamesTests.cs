@@ -41,6 +41,7 @@ public sealed class KeyNamesTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("key=k")]
     [InlineData("new=1")]
     public void The_first_folder_brings_the_tree_only_after_the_panel_is_closed(string panel)
@@ -57,6 +58,7 @@ public sealed class KeyNamesTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void The_tree_stays_beside_a_panel_when_the_last_folder_is_deleted()
     {
         _context.Store.Put("k", "1");

@@ -29,6 +29,7 @@ public sealed class PreviewTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Only_values_near_the_visible_rows_are_read()
     {
         await using DashboardContext context = new();
@@ -56,6 +57,7 @@ public sealed class PreviewTests
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("a", "one\r\n\ttwo ", "one two␣", "Value")]
     [InlineData("a", " \tdb\r\n", "␣⇥db↵", "Value")]
     [InlineData("a", "  ", "␣␣", "Value")]

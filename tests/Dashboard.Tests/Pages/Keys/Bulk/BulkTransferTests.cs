@@ -24,6 +24,7 @@ public sealed class BulkTransferTests : IAsyncDisposable
     private string Arrived => string.Join('|', _to.Store.All().Select(kv => $"{kv.Key.ToStringUtf8()}={kv.Value.ToStringUtf8()}"));
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(KeyFileFormat.Json)]
     [InlineData(KeyFileFormat.Yaml)]
     [InlineData(KeyFileFormat.Env)]
@@ -38,6 +39,7 @@ public sealed class BulkTransferTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_export_is_json_by_default_and_the_import_links_to_the_keys()
     {
         IRenderedComponent<KeysPage> page = _from.Open<KeysPage>("/ui/keys?prefix=/mail/");
@@ -80,6 +82,7 @@ public sealed class BulkTransferTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData(KeyFileFormat.Json)]
     [InlineData(KeyFileFormat.Yaml)]
     [InlineData(KeyFileFormat.Env)]

@@ -8,6 +8,7 @@ namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;
 public sealed class ReturningQuorumTests
 {
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/ui/keys?key=k", "Edit")]
     [InlineData("/ui/keys?new=1", "Create key")]
     public async Task A_button_follows_the_quorum_without_a_new_revision(string address, string text)

@@ -9,6 +9,7 @@ public sealed class UndoTests : IAsyncDisposable
     private readonly DashboardContext _context = new();
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_saved_value_is_put_back()
     {
         _context.Store.Put("k"u8.ToArray(), "old"u8.ToArray(), 0xabc);
