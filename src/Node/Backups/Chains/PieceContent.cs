@@ -4,7 +4,6 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.Shared.Protos.Origins;
 using WebEtcd.Shared.Values;
-using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Backups.Chains;
 

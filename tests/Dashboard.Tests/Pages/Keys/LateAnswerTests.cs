@@ -40,7 +40,7 @@ public sealed class LateAnswerTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?new=1");
         page.Find("input[name=key]").Change("c");
         Assert.Equal(expected, await AddressAfterAsync(page, () => page.Find(".writing").SubmitAsync(), next));
-        Assert.Equal(3, _context.Store.All().Count());
+        Assert.Equal(3, _context.Store.All().Count);
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class LateAnswerTests : IAsyncDisposable
 
         page.WaitForAssertion(() => Assert.Equal("1", page.Find(".writing").GetAttribute("data-answers")));
         Assert.False(page.Find(".writing [type=submit]").HasAttribute("disabled"));
-        Assert.Equal(3, _context.Store.All().Count());
+        Assert.Equal(3, _context.Store.All().Count);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
