@@ -186,10 +186,9 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         ChainFile[] files = [.. chain.Files];
         FileVerdict[] verdicts = [.. files.Select(check.Verdicts.Of).OfType<FileVerdict>()];
         FileVerdict[] unread = Array.FindAll(verdicts, static verdict => verdict.Kind == Verdict.NotRead);
-        FileVerdict[] lost = Array.FindAll(verdicts, static verdict => verdict.Kind is not (Verdict.Intact or Verdict.NotRead));
+        FileVerdict[] lost = Array.FindAll(verdicts, static verdict => verdict.IsLost);
         FileVerdict[] harmless = Array.FindAll(verdicts, static verdict => verdict is { Kind: Verdict.Intact, Problem.Length: > 0 });
-        IReadOnlyList<CoveredPeriod> periods =
-            chain.PeriodsWithout(file => check.Verdicts.Of(file) is { Kind: not (Verdict.Intact or Verdict.NotRead) });
+        IReadOnlyList<CoveredPeriod> periods = chain.PeriodsWithout(file => check.Verdicts.Of(file) is { IsLost: true });
 
         // Each chain of a place may have another key.
         if (chain.Last.IsEncrypted && Array.Find(lost, static verdict => verdict.Kind == Verdict.OtherKey) is { } closed)

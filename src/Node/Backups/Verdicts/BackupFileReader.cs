@@ -29,8 +29,6 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
 
     public ChainStore Store => store;
 
-    public BackupKey? Key => key;
-
     public bool HasOpened(ulong chain) => _openedChains.GetValueOrDefault(chain);
 
     /// <inheritdoc cref="PieceContent.ReadAsync"/>

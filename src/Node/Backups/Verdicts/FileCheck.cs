@@ -62,8 +62,7 @@ internal sealed class FileCheck(BackupFileReader reader)
         chain.Periods is [.., { } last] ? RouteRules.Choose(chain, RestorePlan.ToEndOf(last), Verdicts.Of) : null;
 
     /// <summary>Plans, reads and plans again, until a plan has no unusable file. Unchecked files count by their names.</summary>
-    /// <inheritdoc cref="RouteToEnd"/>
-    public async Task<RestoreRoute?> CheckEndAsync(BackupChain chain, CancellationToken deadline)
+    public async Task CheckEndAsync(BackupChain chain, CancellationToken deadline)
     {
         while (RouteToEnd(chain)?.Plan is { } plan)
         {
@@ -82,8 +81,6 @@ internal sealed class FileCheck(BackupFileReader reader)
                 break;
             }
         }
-
-        return RouteToEnd(chain);
     }
 
     /// <summary>Finds the files of another timeline that the last state does not need. Call it after the files were read.</summary>

@@ -36,6 +36,9 @@ internal sealed record FileVerdict(Verdict Kind, string Address, string Problem 
     /// <summary>Whether the verdict holds for as long as the file keeps its size and date.</summary>
     public bool IsLasting => Kind is not (Verdict.Gone or Verdict.NotRead);
 
+    /// <summary>Whether a restore is known to be unable to use the file. A file that was not read is not lost.</summary>
+    public bool IsLost => Kind is not (Verdict.Intact or Verdict.NotRead);
+
     /// <summary>Whether the file was not read, and a later read may work without any change.</summary>
     public bool HasFailed => Kind == Verdict.NotRead && !IsRefused;
 

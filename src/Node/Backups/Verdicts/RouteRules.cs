@@ -33,7 +33,7 @@ internal static class RouteRules
     public static RestoreRoute Choose(BackupChain chain, RestorePlan wanted, Func<ChainFile, FileVerdict?> verdictOf)
     {
         bool IsUnusable(ChainFile file) => verdictOf(file) is { Kind: not Verdict.Intact };
-        bool IsLost(ChainFile file) => verdictOf(file) is { Kind: not (Verdict.Intact or Verdict.NotRead) };
+        bool IsLost(ChainFile file) => verdictOf(file) is { IsLost: true };
 
         if (!wanted.Files.Any(IsUnusable))
         {
