@@ -75,7 +75,7 @@ internal sealed class ChoiceText(ChainStore store, string commandFlags, bool has
         string subject = $"The full backup {AddressOf(backup)} has revision {backup.Note.Revision}";
         string text = verdict switch
         {
-            { Kind: Verdict.NotRead } => $"{subject}. {RouteText.Explain(verdict)} Older backups lack its last changes.",
+            { Kind: Verdict.NotRead } => $"{subject}. {RouteText.Explain(verdict)} Older backups may lack its last changes.",
 
             // A wrong key fails for each file, so the older ones share one text.
             _ when !backup.IsNewest => $"Further full backups in {Place.Address} cannot be restored either.",
