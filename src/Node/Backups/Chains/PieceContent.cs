@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Backups;
@@ -11,12 +10,12 @@ namespace WebEtcd.Node.Backups.Chains;
 internal static class PieceContent
 {
     /// <summary>Returns the messages of a file, its header first, and checks that its records have the revisions of its name.</summary>
-    public static async IAsyncEnumerable<IMessage> ReadAsync(
-        ChainStore store, ChainFile file, BackupKey? key, [EnumeratorCancellation] CancellationToken cancellation)
+    /// <param name="address">The address of the file, for error messages.</param>
+    public static async IAsyncEnumerable<IMessage> ReadAsync(IAsyncEnumerable<PieceFrame> frames, ChainFile file, string address)
     {
         // The position -1 allows only the next revision.
         var last = new Revision(file.From.Revision, -1);
-        await foreach (PieceFrame frame in store.ReadAsync(file, key, cancellation))
+        await foreach (PieceFrame frame in frames)
         {
             if (Parse(frame) is not { } message)
             {
@@ -37,12 +36,12 @@ internal static class PieceContent
             throw Damaged($"it ends with revision {last.Main}");
         }
 
-        DamagedPieceException Damaged(string cause) => new($"{store.AddressOf(file)} is damaged: {cause}.");
+        DamagedPieceException Damaged(string cause) => new($"{address} is damaged: {cause}.");
     }
 
     /// <summary>Returns only the header of a file and its blocks of origins, which have the times of revisions.</summary>
-    public static IAsyncEnumerable<IMessage> ReadTimesAsync(ChainStore store, ChainFile file, BackupKey? key, CancellationToken cancellation) =>
-        store.ReadAsync(file, key, cancellation).Where(frame => frame.Kind is FrameKind.Header or FrameKind.Origins).Select(frame => Parse(frame)!);
+    public static IAsyncEnumerable<IMessage> ReadTimesAsync(IAsyncEnumerable<PieceFrame> frames) =>
+        frames.Where(frame => frame.Kind is FrameKind.Header or FrameKind.Origins).Select(frame => Parse(frame)!);
 
     public static IEnumerable<(Revision Position, KeyValue Record)> WithPositions(CopiedRecords batch)
     {

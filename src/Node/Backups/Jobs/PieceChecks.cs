@@ -34,9 +34,14 @@ internal sealed class PieceChecks(ChainStore store)
         foreach ((ChainFile file, long bytes) in _intactBytes)
         {
             FileStamp? stamp = StampOf(content, file);
-            if (stamp?.File.Bytes != bytes)
+            if (stamp?.File.Bytes == bytes)
             {
-                _intactBytes.TryRemove(file, out _);
+                continue;
+            }
+
+            _intactBytes.TryRemove(file, out _);
+            if (stamp is not null)
+            {
                 string address = store.AddressOf(file);
                 _verdicts.Record(file, new FileVerdict(Verdict.Damaged, address, $"{address} is damaged: its size has changed."), stamp);
             }

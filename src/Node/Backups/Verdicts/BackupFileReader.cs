@@ -18,9 +18,6 @@ namespace WebEtcd.Node.Backups.Verdicts;
 /// <param name="key">With a key, files that are not encrypted are refused, because they may be forged.</param>
 internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
 {
-    /// <summary>The attempts for one file, in a backup location that does not repeat reads by itself.</summary>
-    public const int MaxAttempts = 3;
-
     /// <summary>A wrong key must fail fast, also on a chain with thousands of files.</summary>
     public const int MaxKeyProbes = 3;
 
@@ -33,11 +30,11 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
 
     /// <inheritdoc cref="PieceContent.ReadAsync"/>
     public IAsyncEnumerable<IMessage> ReadAsync(ChainFile file, CancellationToken cancellation) =>
-        ReadAsync(SubjectOf(file), () => PieceContent.ReadAsync(store, file, key, cancellation), cancellation);
+        JudgeAsync(SubjectOf(file), PieceContent.ReadAsync(FramesOf(file, cancellation), file, store.AddressOf(file)), cancellation);
 
     /// <inheritdoc cref="PieceContent.ReadTimesAsync"/>
     public IAsyncEnumerable<IMessage> ReadTimesAsync(ChainFile file, CancellationToken cancellation) =>
-        ReadAsync(SubjectOf(file), () => PieceContent.ReadTimesAsync(store, file, key, cancellation), cancellation);
+        JudgeAsync(SubjectOf(file), PieceContent.ReadTimesAsync(FramesOf(file, cancellation)), cancellation);
 
     public async Task<PieceHeader> ReadHeaderAsync(ChainFile file, CancellationToken cancellation) =>
         (PieceHeader)await ReadTimesAsync(file, cancellation).FirstAsync(cancellation);
@@ -131,11 +128,16 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
 
     private static bool IsOfDecryption(Exception? error) => error is not null && (error is CryptographicException || IsOfDecryption(error.InnerException));
 
+    private static bool IsOfReading(Exception error) => error is IOException or UnauthorizedAccessException or StorageException;
+
     private Subject SubjectOf(ChainFile file) => new(store.AddressOf(file), file);
+
+    private IAsyncEnumerable<PieceFrame> FramesOf(ChainFile file, CancellationToken cancellation) =>
+        Repeat(SubjectOf(file), () => store.ReadAsync(file, key, cancellation), frame => frame.Message, cancellation);
 
     private IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBackupAsync(Subject subject, string name, HashCheck check, CancellationToken cancellation)
     {
-        return ReadAsync(subject, () => check.PassAsync(ReadContentAsync()), cancellation);
+        return JudgeAsync(subject, check.PassAsync(Repeat(subject, ReadContentAsync, part => part, cancellation)), cancellation);
 
         async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadContentAsync()
         {
@@ -149,7 +151,7 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
 
     private async Task<T> ReadAsync<T>(Subject subject, IBackupPlace folder, string name, Func<Stream, Task<T>> parseAsync, CancellationToken cancellation)
     {
-        return await ReadAsync(subject, ReadOnceAsync, cancellation).FirstAsync(cancellation);
+        return await JudgeAsync(subject, Repeat(subject, ReadOnceAsync, _ => default, cancellation), cancellation).FirstAsync(cancellation);
 
         async IAsyncEnumerable<T> ReadOnceAsync()
         {
@@ -158,50 +160,47 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
         }
     }
 
-    /// <summary>Another attempt begins at the start of the file, and skips the items that the caller already has.</summary>
-    private async IAsyncEnumerable<T> ReadAsync<T>(
-        Subject subject, Func<IAsyncEnumerable<T>> read, [EnumeratorCancellation] CancellationToken cancellation)
+    private IAsyncEnumerable<T> Repeat<T>(
+        Subject subject, Func<IAsyncEnumerable<T>> read, Func<T, ReadOnlyMemory<byte>> bytesOf, CancellationToken cancellation)
     {
-        int deliveredCount = 0;
-        for (int attemptsLeft = store.Place.RepeatsReads ? 0 : MaxAttempts - 1; ; attemptsLeft--)
+        return store.Place.RepeatsReads ? read() : RepeatedRead.ReadAsync(read, bytesOf, IsTransient, cancellation);
+
+        bool IsTransient(Exception error) => IsOfReading(error) && Judge(subject, error, hasOpened: false).HasFailed;
+    }
+
+    /// <summary>Passes the items of a file on, and turns a failure into its verdict.</summary>
+    private async IAsyncEnumerable<T> JudgeAsync<T>(Subject subject, IAsyncEnumerable<T> content, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        await using IAsyncEnumerator<T> items = content.GetAsyncEnumerator(cancellation);
+        for (bool hasOpened = false; ; hasOpened = true)
         {
-            await using IAsyncEnumerator<T> items = read().Skip(deliveredCount).GetAsyncEnumerator(cancellation);
-            while (true)
+            try
             {
-                try
+                if (!await items.MoveNextAsync())
                 {
-                    if (!await items.MoveNextAsync())
-                    {
-                        yield break;
-                    }
+                    yield break;
                 }
-                catch (Exception error) when (error is IOException or UnauthorizedAccessException or StorageException)
-                {
-                    // A backup that is read in place is opened a second time, and that wraps the error of the file system.
-                    cancellation.ThrowIfCancellationRequested();
-                    Exception cause = (error as StorageException)?.InnerException ?? error;
-                    FileVerdict verdict = Judge(subject, cause, hasOpened: deliveredCount > 0);
-                    if (verdict.HasFailed && attemptsLeft > 0)
-                    {
-                        break;
-                    }
-
-                    throw new UnusableFileException(subject.File, verdict, error);
-                }
-
-                if (deliveredCount++ == 0 && key is not null && subject.File is { IsEncrypted: true } file)
-                {
-                    _openedChains[file.Chain] = true;
-                }
-
-                yield return items.Current;
             }
+            catch (Exception error) when (IsOfReading(error))
+            {
+                cancellation.ThrowIfCancellationRequested();
+                throw new UnusableFileException(subject.File, Judge(subject, error, hasOpened), error);
+            }
+
+            if (!hasOpened && key is not null && subject.File is { IsEncrypted: true } file)
+            {
+                _openedChains[file.Chain] = true;
+            }
+
+            yield return items.Current;
         }
     }
 
     /// <param name="hasOpened">Whether the beginning of this file could be read.</param>
-    private FileVerdict Judge(Subject subject, Exception error, bool hasOpened)
+    private FileVerdict Judge(Subject subject, Exception thrown, bool hasOpened)
     {
+        // A backup that is read in place is opened a second time, and that wraps the error of the file system.
+        Exception error = (thrown as StorageException)?.InnerException ?? thrown;
         string address = subject.Address;
         FileVerdict verdict = error switch
         {

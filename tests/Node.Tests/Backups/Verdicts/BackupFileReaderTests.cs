@@ -17,8 +17,8 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(BackupFileReader.MaxAttempts - 1, false, "abc", BackupFileReader.MaxAttempts)]
-    [InlineData(BackupFileReader.MaxAttempts, false, null, BackupFileReader.MaxAttempts)]
+    [InlineData(RepeatedRead.MaxAttempts - 1, false, "abc", RepeatedRead.MaxAttempts)]
+    [InlineData(RepeatedRead.MaxAttempts, false, null, RepeatedRead.MaxAttempts)]
     [InlineData(1, true, null, 1)]
     public async Task A_failed_read_is_repeated_unless_the_location_has_done_so(int failures, bool repeatsReads, string? keys, int expectedReads)
     {
@@ -32,6 +32,49 @@ public sealed class BackupFileReaderTests(SavedChains chains) : IClassFixture<Sa
 
         Assert.Equal(keys, (await copy.RestoreAsync()).Keys);
         Assert.Equal(expectedReads, reads);
+    }
+
+    [Theory]
+    [InlineData(false, Verdict.Intact)]
+    [InlineData(true, Verdict.NotRead)]
+    internal async Task A_full_backup_that_is_replaced_between_two_attempts_is_not_read(bool isReplaced, Verdict expected)
+    {
+        ChainCopy copy = chains.Copy(isEncrypted: false);
+        string path = copy.BackupOf(2);
+        byte[] first = await File.ReadAllBytesAsync(isReplaced ? copy.BackupOf(1) : path, Cancellation);
+        int reads = 0;
+        copy.Intercept((_, content) => ++reads == 1 ? FaultyPlace.Break(content, instead: first) : content);
+        var reader = new BackupFileReader(new ChainStore(copy.Place), key: null);
+
+        FileVerdict verdict = await reader.JudgeBackupAsync(Path.GetFileName(path), start: null, Cancellation);
+
+        Assert.Equal((expected, 2), (verdict.Kind, reads));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_piece_that_is_replaced_between_two_attempts_is_not_read(bool isReplaced)
+    {
+        ChainCopy copy = chains.Copy(isEncrypted: false);
+        ChainFile piece = copy.PieceOf(3);
+        byte[] first = await File.ReadAllBytesAsync(copy.PathOf(piece), Cancellation);
+        var store = new ChainStore(copy.Place);
+        if (isReplaced)
+        {
+            PieceHeader header = await new BackupFileReader(store, key: null).ReadHeaderAsync(piece, Cancellation);
+            var buffer = new FrameBuffer();
+            buffer.Add(FrameKind.Records, new CopiedRecords { Records = { new KeyValue { ModRevision = 3 } } });
+            await store.SaveAsync(piece, header, new[] { buffer.Written }.ToAsyncEnumerable(), null, null, Cancellation);
+        }
+
+        int reads = 0;
+        copy.Intercept((_, content) => ++reads == 1 ? FaultyPlace.Break(content, instead: first) : content);
+        var reader = new BackupFileReader(new ChainStore(copy.Place), key: null);
+
+        Exception? error = await Record.ExceptionAsync(async () => await reader.ReadAsync(piece, Cancellation).CountAsync(Cancellation));
+
+        Assert.Equal(isReplaced ? $"{copy.PathOf(piece)} could not be read: it has changed between two attempts." : null, error?.Message);
     }
 
     [Fact]

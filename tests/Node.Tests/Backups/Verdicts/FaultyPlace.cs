@@ -21,6 +21,13 @@ internal sealed class FaultyPlace(IBackupPlace inner, Func<string, Stream, Strea
     /// <summary>Fails shortly before the end, after the reader has got all earlier parts.</summary>
     public static Stream Break(Stream content) => new BreakingStream(content, content.Length - 1);
 
+    /// <summary>Like <see cref="Break(Stream)"/>, while the file has another content.</summary>
+    public static Stream Break(Stream content, byte[] instead)
+    {
+        content.Dispose();
+        return Break(new MemoryStream(instead));
+    }
+
     public string AddressOf(string name) => inner.AddressOf(name);
 
     public IBackupPlace Inner(string name) => new FaultyPlace(inner.Inner(name), open) { RepeatsReads = RepeatsReads, IsUnlistable = IsUnlistable };
