@@ -10,87 +10,92 @@ namespace WebEtcd.Logic.Formatting.Kubernetes;
 /// Writes YAML like <c>kubectl get -o yaml</c>, with two differences: long lines are not wrapped, and text of several lines is always a literal block, where <c>kubectl</c>
 /// uses quotes if a line contains a tab or ends with a space.
 /// </summary>
-internal static class YamlWriter
+internal sealed class YamlWriter
 {
-    public static string Write(JsonNode? value)
+    private readonly StringBuilder _text = new();
+    private readonly int _maxCharacters;
+
+    private YamlWriter(int maxCharacters) => _maxCharacters = maxCharacters;
+
+    /// <exception cref="OutputLimitException">The text would have more than <paramref name="maxCharacters"/>.</exception>
+    public static string Write(JsonNode? value, int maxCharacters = int.MaxValue)
     {
-        StringBuilder text = new();
-        WriteValue(text, value, 0);
-        return text.ToString().TrimStart('\n').TrimStart(' ');
+        YamlWriter writer = new(maxCharacters);
+        writer.WriteInLine(value, 0);
+        return writer._text.ToString();
     }
 
-    private static void WriteValue(StringBuilder text, JsonNode? value, int indent)
+    /// <summary>Writes a value whose first line is already indented.</summary>
+    private void WriteInLine(JsonNode? value, int indent)
     {
         switch (value)
         {
-            case null: text.Append(" null\n"); break;
-            case JsonObject { Count: 0 }: text.Append(" {}\n"); break;
-            case JsonArray { Count: 0 }: text.Append(" []\n"); break;
-            case JsonObject map:
-                text.Append('\n');
-                WriteEntries(text, map, indent, isFirstIndented: true);
-                break;
-            case JsonArray list:
-                text.Append('\n');
-                WriteItems(text, list, Math.Max(0, indent - 2));
-                break;
-            default: WriteScalar(text, value, indent); break;
+            case null: Append("null\n"); break;
+            case JsonObject { Count: 0 }: Append("{}\n"); break;
+            case JsonArray { Count: 0 }: Append("[]\n"); break;
+            case JsonObject map: WriteEntries(map, indent); break;
+            case JsonArray list: WriteItems(list, indent); break;
+            default: WriteScalar(value, indent); break;
         }
     }
 
-    private static void WriteEntries(StringBuilder text, JsonObject map, int indent, bool isFirstIndented)
+    private void WriteEntries(JsonObject map, int indent)
     {
+        int spaces = 0;
         foreach ((string name, JsonNode? value) in map.OrderBy(entry => entry.Key, NaturalOrder.Instance))
         {
-            text.Append(' ', isFirstIndented ? indent : 0).Append(YamlScalar.Of(name)).Append(':');
-            WriteValue(text, value, indent + 2);
-            isFirstIndented = true;
+            Append(YamlScalar.Of(name), spaces);
+            spaces = indent;
+
+            // A list is not indented below its name.
+            int inner = value is JsonArray ? indent : indent + 2;
+            bool isBelow = value is JsonObject { Count: > 0 } or JsonArray { Count: > 0 };
+            Append(isBelow ? ":\n" : ": ");
+            Append("", isBelow ? inner : 0);
+            WriteInLine(value, inner);
         }
     }
 
-    private static void WriteItems(StringBuilder text, JsonArray list, int indent)
+    private void WriteItems(JsonArray list, int indent)
     {
+        int spaces = 0;
         foreach (JsonNode? item in list)
         {
-            text.Append(' ', indent).Append('-');
-            switch (item)
-            {
-                case JsonObject { Count: > 0 } map:
-                    text.Append(' ');
-                    WriteEntries(text, map, indent + 2, isFirstIndented: false);
-                    break;
-                case JsonArray { Count: > 0 } inner:
-                    StringBuilder nested = new();
-                    WriteItems(nested, inner, indent + 2);
-                    text.Append(' ').Append(nested.ToString().AsSpan(indent + 2));
-                    break;
-                default: WriteValue(text, item, indent + 2); break;
-            }
+            Append("- ", spaces);
+            spaces = indent;
+            WriteInLine(item, indent + 2);
         }
     }
 
-    private static void WriteScalar(StringBuilder text, JsonNode value, int indent)
+    private void WriteScalar(JsonNode value, int indent)
     {
-        if (value.GetValueKind() != JsonValueKind.String)
+        string? content = value.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : null;
+        if (content is null || !YamlScalar.IsBlock(content))
         {
-            text.Append(' ').Append(value.ToJsonString()).Append('\n');
-            return;
-        }
-
-        string content = value.GetValue<string>();
-        if (!YamlScalar.IsBlock(content))
-        {
-            text.Append(' ').Append(YamlScalar.Of(content)).Append('\n');
+            Append(content is null ? value.ToJsonString() : YamlScalar.Of(content));
+            Append("\n");
             return;
         }
 
         // Header of the literal block: the indentation if the text starts with white space, and whether it ends with a line end.
-        string chomping = !content.EndsWith('\n') ? "-" : content.EndsWith("\n\n", StringComparison.Ordinal) ? "+" : "";
-        text.Append(" |").Append(content[0] is ' ' or '\t' or '\n' ? "2" : "").Append(chomping).Append('\n');
-        foreach (string line in (content.EndsWith('\n') ? content[..^1] : content).Split('\n'))
+        Append(content[0] is ' ' or '\t' or '\n' ? "|2" : "|");
+        Append(!content.EndsWith('\n') ? "-\n" : content.EndsWith("\n\n", StringComparison.Ordinal) ? "+\n" : "\n");
+        ReadOnlySpan<char> lines = content.EndsWith('\n') ? content.AsSpan(..^1) : content;
+        foreach (Range line in lines.Split('\n'))
         {
-            text.Append(' ', line.Length > 0 ? Math.Max(2, indent) : 0).Append(line).Append('\n');
+            Append(lines[line], lines[line].IsEmpty ? 0 : Math.Max(2, indent));
+            Append("\n");
         }
+    }
+
+    private void Append(ReadOnlySpan<char> text, int spacesBefore = 0)
+    {
+        if ((long)_text.Length + spacesBefore + text.Length > _maxCharacters)
+        {
+            throw new OutputLimitException();
+        }
+
+        _text.Append(' ', spacesBefore).Append(text);
     }
 }
 

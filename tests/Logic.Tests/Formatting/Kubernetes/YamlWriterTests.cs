@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
 
 namespace WebEtcd.Logic.Tests.Formatting.Kubernetes;
@@ -43,5 +44,32 @@ public sealed class YamlWriterTests
     {
         JsonObject value = new() { ["b"] = 1, ["a10"] = 1, ["a2"] = 1, ["a.b"] = 1, ["ab"] = 1, ["A"] = 1 };
         Assert.Equal("A: 1\na.b: 1\na2: 1\na10: 1\nab: 1\nb: 1\n", YamlWriter.Write(value));
+    }
+
+    [Theory]
+    [InlineData("""[[[1,2],3],{"a":[[],{"b":"x\ny"}],"c":{"d":{}}}]""", "- - - 1\n    - 2\n  - 3\n- a:\n  - []\n  - b: |-\n      x\n      y\n  c:\n    d: {}\n")]
+    [InlineData("""["x\n\ny"]""", "- |-\n  x\n\n  y\n")]
+    [InlineData("1", "1\n")]
+    public void Text_may_have_exactly_the_limit(string json, string yaml)
+    {
+        Assert.Equal(yaml, YamlWriter.Write(JsonNode.Parse(json), yaml.Length));
+        Assert.Throws<OutputLimitException>(() => YamlWriter.Write(JsonNode.Parse(json), yaml.Length - 1));
+    }
+
+    [Fact]
+    public void Deep_lists_are_written_once_and_only_up_to_the_limit()
+    {
+        JsonNode value = new JsonArray([.. Enumerable.Range(0, 10_000).Select(_ => (JsonNode?)null)]);
+        for (int level = 0; level < 95; level++)
+        {
+            value = new JsonArray(value);
+        }
+
+        long start = GC.GetAllocatedBytesForCurrentThread();
+        int length = YamlWriter.Write(value).Length;
+        long written = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Throws<OutputLimitException>(() => YamlWriter.Write(value, 10_000));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - written, 0, length / 4);
+        Assert.InRange(written - start, 0, 5L * length);
     }
 }
