@@ -20,21 +20,20 @@ internal static partial class EnvKeys
     private static readonly SearchValues<char> PlainValue = SearchValues.Create(PlainCharacters + "=");
 
     /// <param name="folder">The folder that all names start with; empty for none.</param>
-    public static string Write(IReadOnlyList<NamedValue> values, byte[] folder)
+    public static void Write(ExportText text, IReadOnlyList<NamedValue> values, byte[] folder)
     {
-        StringBuilder text = new();
         if (folder.Length > 0)
         {
-            text.Append(FolderMark).Append(KeyText.Format(folder)).Append('\n');
+            text.Append($"{FolderMark}{KeyText.Format(folder)}\n");
         }
 
         foreach (NamedValue value in values)
         {
-            string name = BinaryText.Of(value.Name.AsSpan(folder.Length));
-            text.Append(FormatName(name)).Append('=').Append(FormatValue(BinaryText.Of(value.Value))).Append('\n');
+            text.Append(FormatName(BinaryText.Of(value.Name.AsSpan(folder.Length))));
+            text.Append("=");
+            text.Append(FormatValue(BinaryText.Of(value.Value)));
+            text.Append("\n");
         }
-
-        return text.ToString();
     }
 
     /// <summary>Whether the first line that is not empty or a comment sets a variable.</summary>

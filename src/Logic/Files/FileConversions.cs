@@ -9,9 +9,47 @@ namespace WebEtcd.Logic.Files;
 public sealed class FileConversions(MemoryBudget budget) : IDisposable
 {
     private readonly SemaphoreSlim _turn = new(1);
+    private long _downloadBytes;
 
     /// <summary>The largest file at the moment.</summary>
     public int MostBytes => (int)budget.Largest(Ceilings.File);
+
+    /// <summary>
+    /// The largest exported text at the moment. It is in memory only once, so it may take all memory for large work. Beside a full pool, it
+    /// still gets a quarter of the heap that keys and clients leave. Both exclude the files that are still being sent.
+    /// </summary>
+    public long MostTextBytes
+    {
+        get
+        {
+            long sentBytes = Volatile.Read(ref _downloadBytes) + Math.Max(0, budget.Responses.UsedBytes - budget.Responses.LimitBytes);
+            long freeBytes = budget.HeapBytes - Ceilings.PoolOf(budget.HeapBytes) + budget.Clients.LimitBytes - budget.Clients.UsedBytes;
+            return Math.Max(0, Math.Max(budget.WorkBytes - sentBytes, (freeBytes - sentBytes) / 4));
+        }
+    }
+
+    /// <summary>Writes a file for a page, and counts it until it is sent. The REST API counts its files as responses.</summary>
+    /// <param name="write">Gets <see cref="MostTextBytes"/>.</param>
+    public async Task DownloadAsync(Func<long, byte[]> write, Func<byte[], Task> send, CancellationToken cancellation)
+    {
+        ArgumentNullException.ThrowIfNull(send);
+        byte[] content = await RunAsync(
+            () =>
+            {
+                byte[] written = write(MostTextBytes);
+                Interlocked.Add(ref _downloadBytes, written.Length);
+                return Task.FromResult(written);
+            },
+            cancellation);
+        try
+        {
+            await send(content);
+        }
+        finally
+        {
+            Interlocked.Add(ref _downloadBytes, -content.Length);
+        }
+    }
 
     /// <summary>Runs a conversion when the earlier ones have ended.</summary>
     public async Task<T> RunAsync<T>(Func<Task<T>> convert, CancellationToken cancellation)

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Files;
@@ -8,13 +9,32 @@ namespace WebEtcd.Logic.Files;
 /// <summary>Keys as a JSON object. Comments and trailing commas are allowed when reading.</summary>
 internal static class JsonKeys
 {
+    /// <summary>Starts an export with relative names. Only white space leaves the content as it is for other readers.</summary>
+    public const string RelativeMark = " \t";
+
+    /// <summary>Starts an export with whole names that would otherwise pass for an answer of etcd.</summary>
+    private const string ExportMark = "\t ";
+
     /// <summary>A parsed document takes 12 bytes for each token, however short that is.</summary>
     private const int FileBytesPerToken = 16;
 
-    private static readonly JsonSerializerOptions WriteOptions = new() { WriteIndented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = KeyFile.MaxDepth };
+    private static readonly JsonWriterOptions WriteOptions = new() { Indented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly JsonDocumentOptions ReadOptions = new() { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip, MaxDepth = KeyFile.MaxDepth };
 
-    public static string Write(IReadOnlyList<NamedValue> values) => KeyTree.Of(values).ToJsonString(WriteOptions) + "\n";
+    public static Action<ExportText> WriterOf(IReadOnlyList<NamedValue> values, bool isRelative)
+    {
+        JsonObject tree = KeyTree.Of(values);
+        return text =>
+        {
+            text.Append(isRelative ? RelativeMark : SavedAnswers.CouldPassForAnswer(tree) ? ExportMark : "");
+            using (Utf8JsonWriter writer = new(text, WriteOptions))
+            {
+                tree.WriteTo(writer);
+            }
+
+            text.Append("\n");
+        };
+    }
 
     /// <summary>Whether an object begins after white space and comments.</summary>
     public static bool LooksLike(ReadOnlySpan<char> text)
@@ -35,7 +55,7 @@ internal static class JsonKeys
         try
         {
             using JsonDocument document = Parse(text, mostBytes);
-            return SavedAnswers.IsAnswer(document.RootElement);
+            return IsAnswer(text, document);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)
         {
@@ -55,7 +75,7 @@ internal static class JsonKeys
             }
 
             KeyFile file = new(mostBytes);
-            if (SavedAnswers.IsAnswer(document.RootElement))
+            if (IsAnswer(text, document))
             {
                 SavedAnswers.Read(document.RootElement, file);
             }
@@ -75,6 +95,11 @@ internal static class JsonKeys
             throw new InvalidDataException("A name or value in this file contains an incomplete character.");
         }
     }
+
+    private static bool IsAnswer(string text, JsonDocument document) =>
+        !text.StartsWith(RelativeMark + '{', StringComparison.Ordinal)
+        && !text.StartsWith(ExportMark + '{', StringComparison.Ordinal)
+        && SavedAnswers.IsAnswer(document.RootElement);
 
     private static JsonDocument Parse(string text, int mostBytes)
     {

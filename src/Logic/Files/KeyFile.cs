@@ -61,7 +61,7 @@ internal sealed class KeyFile(int mostBytes)
     /// <exception cref="InvalidDataException">The file has too many keys or bytes.</exception>
     public void Add(byte[] name, byte[]? value)
     {
-        string text = KeyText.Format(name);
+        string text = Encoding.Latin1.GetString(name);
         Repeated += _values.ContainsKey(text) ? 1 : 0;
         HasValues |= value is not null;
         _values[text] = new NamedValue(name, value ?? []);

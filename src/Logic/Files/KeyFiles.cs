@@ -1,4 +1,3 @@
-using System.Text;
 using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Logic.Files;
@@ -12,27 +11,32 @@ internal static class KeyFiles
     /// </summary>
     public const string RelativeMark = "# etcd names: relative";
 
-    /// <summary>The same mark at the start of JSON, where only white space leaves the content as it is for other readers.</summary>
-    private const string RelativeJsonMark = " \t{";
-
     /// <param name="values">The keys and their values, in key order.</param>
     /// <param name="folder">The folder that all names start with; null for none. Only .env files leave it out of the names.</param>
     /// <param name="isRelative">The names lack the folder that they were exported from.</param>
-    /// <exception cref="InvalidDataException">The format cannot contain one of the names.</exception>
-    public static byte[] Write(KeyFileFormat format, IReadOnlyList<NamedValue> values, byte[]? folder = null, bool isRelative = false)
+    /// <param name="mostTextBytes">Limits the file, except for a zip, which is hardly larger than its keys.</param>
+    /// <exception cref="InvalidDataException">The format cannot contain one of the names, or the text is too large.</exception>
+    public static byte[] Write(
+        KeyFileFormat format, IReadOnlyList<NamedValue> values, byte[]? folder = null, bool isRelative = false, long mostTextBytes = long.MaxValue)
     {
         if (format == KeyFileFormat.Zip)
         {
             return ZipKeys.Write(values, isRelative);
         }
 
-        string text = format switch
+        if (format == KeyFileFormat.Json)
         {
-            KeyFileFormat.Json => JsonKeys.Write(values),
-            KeyFileFormat.Yaml => Unmistakable(YamlKeys.Write(values)),
-            _ => EnvKeys.Write(values, folder ?? []),
-        };
-        return Encoding.UTF8.GetBytes(!isRelative ? text : format == KeyFileFormat.Json ? RelativeJsonMark + text[1..] : $"{RelativeMark}\n{text}");
+            return ExportText.Of(JsonKeys.WriterOf(values, isRelative), mostTextBytes);
+        }
+
+        Action<ExportText> writeKeys = format == KeyFileFormat.Yaml ? YamlKeys.WriterOf(values) : text => EnvKeys.Write(text, values, folder ?? []);
+        return ExportText.Of(
+            text =>
+            {
+                text.Append(isRelative ? RelativeMark + "\n" : "");
+                writeKeys(text);
+            },
+            mostTextBytes);
     }
 
     /// <summary>Reads a file from a user. Its name says the format; otherwise the content must leave no doubt about it.</summary>
@@ -71,12 +75,8 @@ internal static class KeyFiles
     private static string Extension(KeyFileFormat format) => "." + format.ToString().ToLowerInvariant();
 
     private static bool IsMarkedRelative(string text) =>
-        text.StartsWith(RelativeJsonMark, StringComparison.Ordinal)
+        text.StartsWith(JsonKeys.RelativeMark + '{', StringComparison.Ordinal)
         || (text.StartsWith(RelativeMark, StringComparison.Ordinal) && text.AsSpan(RelativeMark.Length).TrimStart(" \t") is ['\n', ..]);
-
-    /// <summary>Adds the start of a document to YAML whose first name would pass for another format.</summary>
-    private static string Unmistakable(string yaml) =>
-        yaml != "{}\n" && (EnvKeys.LooksLike(yaml) || JsonKeys.LooksLike(yaml) || yaml[0] == '<') ? "---\n" + yaml : yaml;
 
     private static KeyFile ReadOrExplain(string name, TextFile file, int mostBytes)
     {

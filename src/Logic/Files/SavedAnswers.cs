@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Values;
 
@@ -7,13 +8,19 @@ namespace WebEtcd.Logic.Files;
 
 /// <summary>
 /// Recognizes JSON that is an answer of etcd or of this server. Its members must never become keys: it gives the keys that it lists, or is refused.
-/// An export has only objects and strings, so the numbers and lists of an answer distinguish the two.
+/// An export has only objects and strings, so the numbers and lists of an answer distinguish the two. The exception is the gateway's header,
+/// which has only strings too.
 /// </summary>
 internal static class SavedAnswers
 {
     private const int MaxQuotedCharacters = 200;
 
     public static bool IsAnswer(JsonElement document) => ErrorOf(document) is not null || IsEtcds(document) || IsList(document);
+
+    /// <summary>Whether an export has a folder like the header of an answer.</summary>
+    public static bool CouldPassForAnswer(JsonObject export) =>
+        new[] { export["header"], export["Header"], (export["result"] as JsonObject)?["header"] }
+            .Any(folder => folder is JsonObject header && header.ContainsKey("cluster_id"));
 
     /// <exception cref="InvalidDataException">The answer is an error, or lacks keys or values.</exception>
     public static void Read(JsonElement document, KeyFile file)

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
@@ -11,17 +12,25 @@ namespace WebEtcd.Logic.Files;
 internal static partial class YamlKeys
 {
     // YAML limits a name to 1024 characters, with its quotes and escapes.
+    private const int MaxNameCharacters = 1024;
     private const int MaxNameBytes = 1000;
 
     /// <exception cref="InvalidDataException">A name is too long for YAML.</exception>
-    public static string Write(IReadOnlyList<NamedValue> values)
+    public static Action<ExportText> WriterOf(IReadOnlyList<NamedValue> values)
     {
-        if (values.Any(value => Encoding.UTF8.GetByteCount(YamlScalar.Of(BinaryText.Of(value.Name))) > MaxNameBytes))
+        if (values.Any(value => value.Name.Length > MaxNameBytes || Encoding.UTF8.GetByteCount(YamlScalar.Of(BinaryText.Of(value.Name))) > MaxNameBytes))
         {
-            throw new InvalidDataException($"A name takes more than {MaxNameBytes} bytes, which YAML does not allow. Choose another format.");
+            throw NameTooLong();
         }
 
-        return values.Count == 0 ? "{}\n" : YamlWriter.Write(KeyTree.Of(values));
+        JsonObject tree = KeyTree.Of(values);
+        string firstName = tree.Select(entry => entry.Key).Min(NaturalOrder.Instance) ?? "";
+        bool isMistakable = EnvKeys.LooksLike(FormatName(firstName, isFirst: true)) || StartOfOtherFormat().IsMatch(firstName);
+        return text =>
+        {
+            text.Append(isMistakable ? "---\n" : "");
+            YamlWriter.Write(tree, text.Append, new YamlStyle(FormatName, IsBlock));
+        };
     }
 
     /// <exception cref="InvalidDataException">The text is not YAML, or has no mapping.</exception>
@@ -45,6 +54,22 @@ internal static partial class YamlKeys
 
         return file;
     }
+
+    /// <summary>In the first name of a mapping, YamlDotNet overlooks the colon after a word that begins with a star.</summary>
+    private static string FormatName(string name, bool isFirst)
+    {
+        string written = YamlScalar.Of(name, isQuoted: isFirst && name.AsSpan(name.LastIndexOf(' ') + 1) is ['*', ..]);
+
+        // A part of a key can need more quotes and escapes than the whole key.
+        return written.Length <= MaxNameCharacters ? written : throw NameTooLong();
+    }
+
+    /// <summary>YamlDotNet refuses a block that begins with a line of two or more spaces.</summary>
+    private static bool IsBlock(string text) =>
+        YamlScalar.IsBlock(text) && !(text.StartsWith("  ", StringComparison.Ordinal) && text.AsSpan().TrimStart(' ') is ['\n', ..]);
+
+    private static InvalidDataException NameTooLong() =>
+        new($"A name takes more than {MaxNameBytes} bytes, which YAML does not allow. Choose another format.");
 
     private static void Add(KeyFile file, byte[] folder, IEnumerable<YamlEntry> entries)
     {
@@ -146,6 +171,10 @@ internal static partial class YamlKeys
             _ => null,
         };
     }
+
+    // A tag of XML, a comment of JSON, white space that the tests for other formats skip, or an exported variable.
+    [GeneratedRegex(@"^(<|/[/*]|\s|export\s)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex StartOfOtherFormat();
 
     [GeneratedRegex(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex JsonNumber();

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
 using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using WebEtcd.Logic.Formatting;
@@ -28,14 +29,14 @@ internal static class ZipKeys
         using (ZipArchive zip = new(file, ZipArchiveMode.Create, leaveOpen: true))
         {
             zip.Comment = isRelative ? KeyFiles.RelativeMark : "";
-            HashSet<string> folders = [.. values.SelectMany(value => FoldersOf(PathOf(value.Name)))];
-            HashSet<string> usedPaths = new(folders, StringComparer.OrdinalIgnoreCase);
+            string?[] paths = [.. values.Select(value => PortablePathOf(value.Name))];
+            string[] sortedPaths = [.. paths.OfType<string>().Order(StringComparer.OrdinalIgnoreCase)];
+            HashSet<string> usedPaths = new(StringComparer.OrdinalIgnoreCase);
             List<NamedValue> numbered = [];
-            foreach (NamedValue value in values)
+            foreach ((NamedValue value, string? path) in values.Zip(paths))
             {
-                string path = PathOf(value.Name);
-                bool isNumbered = !IsPortablePath(value.Name, path) || !usedPaths.Add(path);
-                AddFile(zip, isNumbered ? NumberedFolder + numbered.Count : path, value.Value);
+                bool isNumbered = path is null || IsFolder(path, sortedPaths) || !usedPaths.Add(path);
+                AddFile(zip, isNumbered ? NumberedFolder + numbered.Count : path!, value.Value);
                 if (isNumbered)
                 {
                     numbered.Add(value);
@@ -44,7 +45,7 @@ internal static class ZipKeys
 
             if (numbered.Count > 0)
             {
-                AddFile(zip, NamesFile, JsonSerializer.SerializeToUtf8Bytes([.. numbered.Select(value => BinaryText.Of(value.Name))], ZipNamesJson.Default.StringArray));
+                AddNames(zip, numbered);
             }
         }
 
@@ -110,6 +111,20 @@ internal static class ZipKeys
         stream.Write(content);
     }
 
+    private static void AddNames(ZipArchive zip, List<NamedValue> numbered)
+    {
+        using Stream stream = zip.CreateEntry(NamesFile).Open();
+        using Utf8JsonWriter writer = new(stream, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        writer.WriteStartArray();
+        foreach (NamedValue value in numbered)
+        {
+            writer.WriteStringValue(BinaryText.Of(value.Name));
+            writer.Flush();
+        }
+
+        writer.WriteEndArray();
+    }
+
     // The size is checked while reading, because the size in the header may be wrong.
     private static byte[] ReadEntry(ZipArchiveEntry entry, int mostBytes)
     {
@@ -139,20 +154,29 @@ internal static class ZipKeys
             : throw new InvalidDataException($"This zip is damaged: the checksum of {entry.FullName} is wrong.");
     }
 
-    private static string PathOf(byte[] name) => (name is [(byte)'/', ..] ? RootFolder : "") + Encoding.UTF8.GetString(name);
-
-    private static IEnumerable<string> FoldersOf(string path)
+    /// <summary>Searches the paths, because a list of all folders would grow with the square of their depth.</summary>
+    private static bool IsFolder(string path, string[] sortedPaths)
     {
-        for (int slash = path.IndexOf('/', StringComparison.Ordinal); slash >= 0; slash = path.IndexOf('/', slash + 1))
+        // No path ends with a slash, so the search gives the position of the next one.
+        string folder = path + "/";
+        int next = ~Array.BinarySearch(sortedPaths, folder, StringComparer.OrdinalIgnoreCase);
+        return next < sortedPaths.Length && sortedPaths[next].StartsWith(folder, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static string? PortablePathOf(byte[] name)
+    {
+        if (name.Length > MaxPathLength)
         {
-            yield return path[..slash];
+            return null;
         }
+
+        string path = (name is [(byte)'/', ..] ? RootFolder : "") + Encoding.UTF8.GetString(name);
+        return IsPortablePath(name, path) ? path : null;
     }
 
     /// <summary>Whether every operating system can unpack a file with this path.</summary>
     private static bool IsPortablePath(byte[] name, string path) =>
         KeyText.IsText(name)
-        && name.Length <= MaxPathLength
         && !name.AsSpan().StartsWith("_root/"u8)
         && !path.StartsWith(NumberedFolder, StringComparison.Ordinal)
         && !path.StartsWith("__MACOSX/", StringComparison.Ordinal)

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -17,18 +18,23 @@ internal sealed class YamlReader
 
     private const int MaxQuotedCharacters = 60;
 
+    private static readonly SearchValues<string> ColonsOfNames = SearchValues.Create([": ", ":\t", ":\n"], StringComparison.Ordinal);
+
+    private readonly string _text;
     private readonly Parser _parser;
     private readonly bool _keepsValues;
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
     private long _nodesLeft;
     private long _aliasBytesLeft;
     private int _line = 1;
+    private ParsingEvent? _previous;
 
     /// <summary>The line of the innermost bracket or brace that is open; 0 for none.</summary>
     private int _bracketLine;
 
     private YamlReader(string text, long mostBytes, bool keepsValues)
     {
+        _text = text;
         _parser = new Parser(new StringReader(text));
         _keepsValues = keepsValues;
         _nodesLeft = mostBytes / BytesPerNode;
@@ -92,6 +98,7 @@ internal sealed class YamlReader
     {
         try
         {
+            _previous = _parser.Current;
             ParsingEvent next = _parser.MoveNext() ? _parser.Current! : throw new EndOfStreamException();
             _line = (int)Math.Max(1, next.Start.Line);
             return next;
@@ -122,6 +129,12 @@ internal sealed class YamlReader
             _bracketLine = line;
         }
 
+        // A check of the syntax must not call such a text wrong, because it can be valid YAML.
+        if (_keepsValues && start is Scalar { Style: ScalarStyle.Plain } plain && HasOverlookedColon(plain))
+        {
+            throw new MistakeException(line, "It is uncertain whether a colon here ends a name. Put the name, or the whole text, in quotes.");
+        }
+
         YamlValue value = start switch
         {
             AnchorAlias alias => Resolve(alias, depth),
@@ -142,6 +155,23 @@ internal sealed class YamlReader
         }
 
         return value;
+    }
+
+    /// <summary>
+    /// The parser overlooks the colon after a word that begins with a star, as in <c>GET *: a</c>, and before a closing bracket. It then
+    /// returns names and values as one text.
+    /// </summary>
+    private bool HasOverlookedColon(Scalar plain)
+    {
+        // No mapping can begin in the line of its own name.
+        if (_bracketLine == 0 && _previous is Scalar name && name.End.Line == plain.End.Line)
+        {
+            return false;
+        }
+
+        // The name of "a:: b" ends with a colon.
+        bool endsWithColon = plain.Value.EndsWith(':') && _text.AsSpan((int)plain.End.Index).TrimStart(" \t") is not [':', ..];
+        return endsWithColon || plain.Value.AsSpan().ContainsAny(ColonsOfNames);
     }
 
     private YamlValue Resolve(AnchorAlias alias, int depth)

@@ -21,7 +21,8 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     public async Task<ExportedFile> ExportAsync(byte[] folder, KeyFileFormat format, bool isRelative, long revision, CallContext call)
     {
         KeyExport export = await KeyExport.ReadAsync(keys, new KeyScope(folder, [], revision, [(folder, true)]), conversions.MostBytes, call);
-        return new ExportedFile(KeyFiles.NameOf(format, folder), export.Write(format, isRelative), export.Values.Count, export.Revision);
+        byte[] content = export.Write(format, isRelative, conversions.MostTextBytes);
+        return new ExportedFile(KeyFiles.NameOf(format, folder), content, export.Values.Count, export.Revision);
     }
 
     /// <summary>Compares a file with the store, and writes nothing.</summary>

@@ -27,7 +27,7 @@ internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<Nam
     public IEnumerable<NamedValue> WithNamesInFile(bool isRelative) =>
         isRelative ? Values.Select(value => value with { Name = value.Name[Folder.Length..] }) : Values;
 
-    /// <exception cref="InvalidDataException">The format cannot contain one of the names.</exception>
-    public byte[] Write(KeyFileFormat format, bool isRelative) =>
-        KeyFiles.Write(format, [.. WithNamesInFile(isRelative)], isRelative ? [] : Folder, isRelative && Folder.Length > 0);
+    /// <exception cref="InvalidDataException">The format cannot contain one of the names, or the text is too large.</exception>
+    public byte[] Write(KeyFileFormat format, bool isRelative, long mostTextBytes) =>
+        KeyFiles.Write(format, [.. WithNamesInFile(isRelative)], isRelative ? [] : Folder, isRelative && Folder.Length > 0, mostTextBytes);
 }

@@ -12,18 +12,25 @@ namespace WebEtcd.Logic.Formatting.Kubernetes;
 /// </summary>
 internal sealed class YamlWriter
 {
-    private readonly StringBuilder _text = new();
-    private readonly int _maxCharacters;
+    private const string Spaces = "                                                                ";
 
-    private YamlWriter(int maxCharacters) => _maxCharacters = maxCharacters;
+    private static readonly YamlStyle Kubectl = new((name, _) => YamlScalar.Of(name), YamlScalar.IsBlock);
+
+    private readonly Action<ReadOnlySpan<char>> _output;
+    private readonly YamlStyle _style;
+
+    private YamlWriter(Action<ReadOnlySpan<char>> output, YamlStyle style) => (_output, _style) = (output, style);
 
     /// <exception cref="OutputLimitException">The text would have more than <paramref name="maxCharacters"/>.</exception>
     public static string Write(JsonNode? value, int maxCharacters = int.MaxValue)
     {
-        YamlWriter writer = new(maxCharacters);
-        writer.WriteInLine(value, 0);
-        return writer._text.ToString();
+        StringBuilder text = new();
+        Write(value, piece => text.Append(piece.Length <= maxCharacters - text.Length ? piece : throw new OutputLimitException()), Kubectl);
+        return text.ToString();
     }
+
+    /// <param name="output">Gets the text piece by piece.</param>
+    public static void Write(JsonNode? value, Action<ReadOnlySpan<char>> output, YamlStyle style) => new YamlWriter(output, style).WriteInLine(value, 0);
 
     /// <summary>Writes a value whose first line is already indented.</summary>
     private void WriteInLine(JsonNode? value, int indent)
@@ -41,11 +48,11 @@ internal sealed class YamlWriter
 
     private void WriteEntries(JsonObject map, int indent)
     {
-        int spaces = 0;
+        bool isFirst = true;
         foreach ((string name, JsonNode? value) in map.OrderBy(entry => entry.Key, NaturalOrder.Instance))
         {
-            Append(YamlScalar.Of(name), spaces);
-            spaces = indent;
+            Append(_style.FormatName(name, isFirst), isFirst ? 0 : indent);
+            isFirst = false;
 
             // A list is not indented below its name.
             int inner = value is JsonArray ? indent : indent + 2;
@@ -70,7 +77,7 @@ internal sealed class YamlWriter
     private void WriteScalar(JsonNode value, int indent)
     {
         string? content = value.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : null;
-        if (content is null || !YamlScalar.IsBlock(content))
+        if (content is null || !_style.IsBlock(content))
         {
             Append(content is null ? value.ToJsonString() : YamlScalar.Of(content));
             Append("\n");
@@ -90,14 +97,19 @@ internal sealed class YamlWriter
 
     private void Append(ReadOnlySpan<char> text, int spacesBefore = 0)
     {
-        if ((long)_text.Length + spacesBefore + text.Length > _maxCharacters)
+        for (int left = spacesBefore; left > 0; left -= Spaces.Length)
         {
-            throw new OutputLimitException();
+            _output(Spaces.AsSpan(0, Math.Min(left, Spaces.Length)));
         }
 
-        _text.Append(' ', spacesBefore).Append(text);
+        _output(text);
     }
 }
+
+/// <summary>Where a <see cref="YamlWriter"/> uses quotes.</summary>
+/// <param name="FormatName">Gets a name, and whether it is the first of its mapping.</param>
+/// <param name="IsBlock">Whether to write a text as a literal block.</param>
+internal sealed record YamlStyle(Func<string, bool, string> FormatName, Func<string, bool> IsBlock);
 
 /// <summary>Sorts names like <c>kubectl</c>: other characters before letters, and numbers by their value.</summary>
 internal sealed class NaturalOrder : IComparer<string>
@@ -115,15 +127,16 @@ internal sealed class NaturalOrder : IComparer<string>
         }
 
         (char a, char b) = (left[commonLength], right[commonLength]);
+        bool isAfterDigit = commonLength > 0 && char.IsDigit(left[commonLength - 1]);
         if (char.IsLetter(a) != char.IsLetter(b))
         {
             // After a common digit, the text with the letter comes first, because its number is shorter. Elsewhere letters come last.
-            bool isAfterDigit = commonLength > 0 && char.IsDigit(left[commonLength - 1]);
             return char.IsLetter(a) == isAfterDigit ? -1 : 1;
         }
 
+        // A number that ends here is the smaller one. Otherwise x1_, x9 and x10 would form a cycle, which makes a sort throw.
         int digits = CountDigits(left[commonLength..]).CompareTo(CountDigits(right[commonLength..]));
-        return char.IsDigit(a) && char.IsDigit(b) && digits != 0 ? digits : a - b;
+        return (isAfterDigit || (char.IsAsciiDigit(a) && char.IsAsciiDigit(b))) && digits != 0 ? digits : a - b;
     }
 
     private static int CountDigits(ReadOnlySpan<char> text)
@@ -138,14 +151,15 @@ internal static partial class YamlScalar
 {
     private static readonly HashSet<string> ReservedWords = new(StringComparer.OrdinalIgnoreCase) { "", "~", "null", "true", "false", "y", "n", "yes", "no", "on", "off", "<<", "=", ".nan", ".inf", "-.inf", "+.inf" };
 
-    public static string Of(string text)
+    /// <param name="isQuoted">Use quotes even where YAML needs none.</param>
+    public static string Of(string text, bool isQuoted = false)
     {
         if (text.Any(IsSpecial) || (IsPlain(text) && IsReadAsOtherType(text)))
         {
             return Quote(text);
         }
 
-        return IsPlain(text) ? text : $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
+        return IsPlain(text) && !isQuoted ? text : $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
     }
 
     /// <summary>Whether the text can be written as a literal block.</summary>
@@ -165,7 +179,7 @@ internal static partial class YamlScalar
         StringBuilder quoted = new("\"");
         foreach (char character in text)
         {
-            quoted.Append(character switch
+            string? escape = character switch
             {
                 '"' => "\\\"",
                 '\\' => @"\\",
@@ -173,19 +187,20 @@ internal static partial class YamlScalar
                 '\r' => "\\r",
                 '\t' => "\\t",
                 _ when IsSpecial(character) => "\\u" + ((int)character).ToString("X4", CultureInfo.InvariantCulture),
-                _ => character.ToString(),
-            });
+                _ => null,
+            };
+            _ = escape is null ? quoted.Append(character) : quoted.Append(escape);
         }
 
         return quoted.Append('"').ToString();
     }
 
-    [GeneratedRegex("""^([,\[\]{}#&*!|>'"%@`]|[-?:]( |$)|---|\.\.\.)""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex("""^([,\[\]{}#&*!|>'"%@`]|[-?:]( |$)|---|\.\.\.)""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex StartsWithIndicator();
 
-    [GeneratedRegex(@"^([-+]_*)?(\.[0-9_]+|[0-9][0-9_]*(\.[0-9_]*)?)([eE][-+]?[0-9_]+)?$|^[-+]?0([xX][0-9a-fA-F_]+|[oO][0-7_]+|[bB][01_]+)$|^[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^([-+]_*)?(\.[0-9_]+|[0-9][0-9_]*(\.[0-9_]*)?)([eE][-+]?[0-9_]+)?$|^[-+]?0([xX][0-9a-fA-F_]+|[oO][0-7_]+|[bB][01_]+)$|^[-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex NumberPattern();
 
-    [GeneratedRegex(@"^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}(([Tt]| +)[0-9]{1,2}:[0-9]{1,2}:[0-9]{1,2}(\.[0-9]*)?( *(Z|[-+][0-9]{1,2}(:[0-9]{2})?))?)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}(([Tt]| +)[0-9]{1,2}:[0-9]{1,2}:[0-9]{1,2}(\.[0-9]*)?( *(Z|[-+][0-9]{1,2}(:[0-9]{2})?))?)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex TimePattern();
 }

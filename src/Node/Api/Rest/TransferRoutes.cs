@@ -87,7 +87,8 @@ internal sealed class TransferRoutes(
             call.Http,
             () => ConvertAsync(() => _transfer.ExportAsync(folder, format, isRelative, revision, call.Context), call),
             static read => read.Content.Length,
-            call.Context.Cancellation);
+            call.Context.Cancellation,
+            copies: 1);
         // A misspelled folder must not pass for a backup.
         if (file.KeyCount == 0 && folder.Length > 0)
         {

@@ -46,6 +46,14 @@ public sealed class YamlWriterTests
         Assert.Equal("A: 1\na.b: 1\na2: 1\na10: 1\nab: 1\nb: 1\n", YamlWriter.Write(value));
     }
 
+    [Fact]
+    public void The_order_of_names_has_no_cycles()
+    {
+        string[] parts = ["", "0", "1", "9", "_", ".", "a", "é", "\u0663"];
+        string[] names = [.. parts.SelectMany(a => parts.SelectMany(b => parts.Select(c => a + b + c))).Distinct().Order(NaturalOrder.Instance)];
+        Assert.Empty(names.SelectMany((name, at) => names[(at + 1)..].Where(later => NaturalOrder.Instance.Compare(name, later) >= 0)));
+    }
+
     [Theory]
     [InlineData("""[[[1,2],3],{"a":[[],{"b":"x\ny"}],"c":{"d":{}}}]""", "- - - 1\n    - 2\n  - 3\n- a:\n  - []\n  - b: |-\n      x\n      y\n  c:\n    d: {}\n")]
     [InlineData("""["x\n\ny"]""", "- |-\n  x\n\n  y\n")]
