@@ -22,13 +22,17 @@ internal sealed class AnswerReader : IKeyValueVisitor, IDisposable
     {
         using var reader = new AnswerReader();
         long? whole = measures ? answer.Measure() : null;
+        (long Count, bool HasMore)? end = null;
         while (answer.MoveNext())
         {
+            Assert.True(end is null, "a piece follows the last one");
+            end = answer.IsLastPiece ? (answer.Count, answer.HasMore) : null;
             long before = reader._keys.Length;
             answer.Read(reader);
             Assert.Equal(answer.WireBytes, reader._keys.Length - before);
         }
 
+        Assert.True(reader._keys.Length == 0 || end == (answer.Count, answer.HasMore), "the piece with the last key does not end the answer");
         Assert.Equal(whole ?? reader._keys.Length, reader._keys.Length);
         RangeResponse response = RangeResponse.Parser.ParseFrom(reader._keys.ToArray());
         response.Header = new ResponseHeader { Revision = answer.Revision };

@@ -47,7 +47,9 @@ public sealed class RangeAnswer : IDisposable
     /// <summary>Whether the limit excluded keys. Available at the same time as <see cref="Count"/>.</summary>
     public bool HasMore => !_isCountOnly && Count > _limit;
 
-    /// <summary>Whether the current piece is the last. Before the first <see cref="MoveNext"/>: whether there is only one piece.</summary>
+    /// <summary>
+    /// Whether the current piece has the last key. Before the first <see cref="MoveNext"/>: whether there is at most one piece.
+    /// </summary>
     public bool IsLastPiece => _walk.IsDone;
 
     /// <summary>Length of the current piece, encoded as field <c>kvs</c> of the response.</summary>
@@ -175,20 +177,21 @@ public sealed class RangeAnswer : IDisposable
 
     private void FillPiece()
     {
-        while (!_walk.IsDone && !_batch.IsFull)
+        bool hasRoom = true;
+        while (hasRoom && !_walk.IsDone)
         {
-            Fill(ref _walk, _batch);
+            hasRoom = Fill(ref _walk, _batch);
         }
 
         WireBytes = MeasureBatch(_batch);
     }
 
-    private void Fill(ref RangeWalk walk, RangeBatch batch)
+    private bool Fill(ref RangeWalk walk, RangeBatch batch)
     {
         using (_store.Gate.Enter())
         {
             ThrowIfAborted();
-            walk.Fill(_store.Index, batch);
+            return walk.Fill(_store.Index, batch);
         }
     }
 

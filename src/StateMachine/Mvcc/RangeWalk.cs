@@ -42,8 +42,11 @@ internal struct RangeWalk
     /// <summary>Number of keys in the range. Available when <see cref="IsDone"/> is true.</summary>
     public readonly long Count => TotalKeys >= 0 ? TotalKeys : FoundKeys;
 
-    /// <summary>Adds the next keys to the batch. Called under the store's lock.</summary>
-    public void Fill(KeyIndex index, RangeBatch batch)
+    /// <summary>
+    /// Adds the next keys to the batch. Returns false if it has found a key that needs a new batch. A full batch alone does not stop the
+    /// walk, so the walk ends with the batch that has its last key. Called under the store's lock.
+    /// </summary>
+    public bool Fill(KeyIndex index, RangeBatch batch)
     {
         bool isLatest = index.NewestRevision <= Revision;
         if (!_isStarted)
@@ -56,16 +59,19 @@ internal struct RangeWalk
         }
 
         int budget = MaxSlots;
-        while (budget > 0 && !IsDone && !batch.IsFull)
+        while (budget > 0 && !IsDone)
         {
             if (TotalKeys >= 0 ? FoundKeys >= Math.Min(_maxKeys, TotalKeys) : MayOmitCount && FoundKeys > _maxKeys)
             {
                 IsDone = true;
-                return;
             }
-
-            FillFromLeaf(index, isLatest, batch, ref budget);
+            else if (!FillFromLeaf(index, isLatest, batch, ref budget))
+            {
+                return false;
+            }
         }
+
+        return true;
     }
 
     /// <summary>Number of existing keys of a range in the latest state, computed without a scan.</summary>
@@ -75,7 +81,7 @@ internal struct RangeWalk
         return Math.Max(0, end - index.CountLiveBefore(span.Start.Span));
     }
 
-    private void FillFromLeaf(KeyIndex index, bool isLatest, RangeBatch batch, ref int budget)
+    private bool FillFromLeaf(KeyIndex index, bool isLatest, RangeBatch batch, ref int budget)
     {
         ReadOnlySpan<byte> from = _cursor.Span;
         LeafNode leaf = index.SeekLeaf(from, out int slot, out _, out byte[]? next);
@@ -84,7 +90,7 @@ internal struct RangeWalk
             IsDone = !index.TryNextLive(from, out byte[] liveKey, out _);
             _cursor = liveKey;
             budget--;
-            return;
+            return true;
         }
 
         bool isInside = _span.EndsAtOrAfter(next);
@@ -102,17 +108,28 @@ internal struct RangeWalk
             if (!isInside && !_span.EndsAfter(key))
             {
                 IsDone = true;
-                return;
+                return true;
             }
 
-            if (budget <= 0 || batch.IsFull || (TotalKeys >= 0 && FoundKeys >= _maxKeys))
+            if (budget <= 0 || (TotalKeys >= 0 && FoundKeys >= _maxKeys))
             {
                 _cursor = key;
-                return;
+                return true;
             }
 
             ref KeyState state = ref leaf.States[slot];
-            if (state.TryFind(Revision, out KeptRevision found) && FoundKeys++ < _maxKeys)
+            if (!state.TryFind(Revision, out KeptRevision found))
+            {
+                continue;
+            }
+
+            if (batch.IsFull && FoundKeys < _maxKeys)
+            {
+                _cursor = key;
+                return false;
+            }
+
+            if (FoundKeys++ < _maxKeys)
             {
                 bool isNewest = state.Newest.Main <= Revision;
                 batch.Add(new RangeHit(key, found, isNewest ? state.Created : 0, isNewest ? state.Version : 0));
@@ -121,6 +138,7 @@ internal struct RangeWalk
 
         _cursor = next;
         IsDone |= next is null;
+        return true;
     }
 }
 

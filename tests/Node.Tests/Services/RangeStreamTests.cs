@@ -18,6 +18,7 @@ public sealed class RangeStreamTests
 {
     private const int Keys = 1300;
     private const int FirstLargeKey = Keys - 30;
+    private const int KeysOfFullChunk = 1024;
     private const int LargeBytes = 50_000;
     private const int MaxChunkBytes = (128 * 1024) + LargeBytes + 1000;
     private const int MaxSortedBytes = 1024 * 1024;
@@ -98,7 +99,7 @@ public sealed class RangeStreamTests
     private static IEnumerable<RangeRequest> Requests(Random random, long oldRevision) =>
         from target in Enum.GetValues<Target>()
         from order in Enum.GetValues<Order>()
-        from limit in new[] { 0, random.Next(1, 20), random.Next(FirstLargeKey, Keys) }
+        from limit in new[] { 0, random.Next(1, 20), KeysOfFullChunk, random.Next(FirstLargeKey, Keys) }
         from keysOnly in new[] { false, true }
         from countOnly in new[] { false, true }
         from revision in new[] { 0, oldRevision }
@@ -135,7 +136,9 @@ public sealed class RangeStreamTests
         {
             // Only the last chunk has more than keys.
             Assert.True(whole is { Header: null, Count: 0, More: false });
-            whole.MergeFrom(RangeStreamResponse.Parser.ParseFrom(chunk).RangeResponse);
+            RangeResponse part = RangeStreamResponse.Parser.ParseFrom(chunk).RangeResponse;
+            Assert.True(part.Kvs.Count > 0 || stream.Messages.Count == 1, "the chunk with the last key does not end the stream");
+            whole.MergeFrom(part);
         }
 
         return whole;

@@ -72,6 +72,78 @@ public sealed class RangeAnswerTests
         Assert.Equal(Keys, AnswerReader.Read(answer, measures: true).Kvs.Count);
     }
 
+    /// <summary><see cref="AnswerReader"/> checks each piece.</summary>
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void The_piece_with_the_last_key_ends_the_answer_at_every_limit(bool isKeysOnly, bool isOlder)
+    {
+        RangeRequest request = RangeOf("k", "l");
+        request.KeysOnly = isKeysOnly;
+        request.Revision = _machine.Revision;
+        if (isOlder)
+        {
+            _machine.Put("k99");
+        }
+
+        foreach (int pieceBytes in (int[])[1, 100, 300])
+        {
+            for (request.Limit = 0; request.Limit <= Keys + 1; request.Limit++)
+            {
+                Assert.Equal(_machine.Machine.Range(request), AnswerReader.Read(_machine.Machine, request, pieceBytes, measures: false));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData(1023, true)]
+    [InlineData(1024, true)]
+    [InlineData(1025, false)]
+    public void A_piece_that_is_full_of_keys_ends_the_answer_at_the_limit(int limit, bool isOnePiece)
+    {
+        RangeRequest request = RangeOf("m", "n");
+        request.Limit = limit;
+        foreach (long revision in (long[])[PutMany(1500), 0])
+        {
+            request.Revision = revision;
+            using var answer = RangeAnswer.Open(Kv, request, pieceBytes: int.MaxValue);
+            Assert.Equal(isOnePiece, answer.IsLastPiece);
+            Assert.Equal(_machine.Machine.Range(request), AnswerReader.Read(answer, measures: false));
+        }
+    }
+
+    [Fact]
+    public void Counting_behind_a_full_piece_takes_several_turns_of_the_lock()
+    {
+        long revision = PutMany(1500);
+        _machine.Delete("m", "n");
+        RangeRequest range = RangeOf("m", "n");
+        var walk = new RangeWalk(new KeySpan(range.Key, range.RangeEnd), revision, maxKeys: 1);
+        using var batch = new RangeBatch(maxRecordBytes: 1);
+        while (!walk.IsDone)
+        {
+            long before = walk.FoundKeys;
+            Assert.True(walk.Fill(Kv.Index, batch));
+            Assert.InRange(walk.FoundKeys - before, 0, 256);
+        }
+
+        Assert.Equal((1, 1500), (batch.Count, walk.Count));
+    }
+
+    /// <summary>Returns a revision that has these keys, and is not the newest.</summary>
+    private long PutMany(int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            _machine.Put($"m{i:d4}");
+        }
+
+        _machine.Put("other");
+        return _machine.Revision - 1;
+    }
+
     private RangeAnswer Open() => RangeAnswer.Open(Kv, RangeOf("k", "l"), pieceBytes: 300);
 
     /// <summary>Deletes nearly all keys and compacts, so that no older state is kept.</summary>

@@ -59,7 +59,7 @@ internal sealed class GrpcCall : IDisposable
         }
 
         CancellationToken cancellation = http.RequestAborted;
-        bool isLong = method.Kind != GrpcMethodKind.Unary || method.IsLasting;
+        bool isLong = method.EndsAtStop;
         if (timeout is not null || isLong)
         {
             _callEnd = new CancellationTokenSource();

@@ -18,6 +18,9 @@ internal abstract class GrpcMethod(string service, string name, GrpcMethodKind k
     /// <summary>Whether a call may stay open for as long as its client wants.</summary>
     public bool IsLasting { get; set; } = kind == GrpcMethodKind.DuplexStream;
 
+    /// <summary>Whether a stopping member ends the call; see <see cref="LongCalls"/>. Other calls may finish.</summary>
+    public virtual bool EndsAtStop => Kind != GrpcMethodKind.Unary || IsLasting;
+
     /// <summary>The path of the method's requests: <c>/service/method</c>.</summary>
     public string Path { get; } = $"/{service}/{name}";
 

@@ -133,12 +133,18 @@ internal static class EmptyRangeEnds
     }
 }
 
-/// <summary><c>KV.RangeStream</c>: each piece of the response is one message. Only the last message has the fields <c>header</c>, <c>more</c> and <c>count</c>.</summary>
+/// <summary>
+/// <c>KV.RangeStream</c>: each piece of the response is one message. The message with the last key also has the fields <c>header</c>,
+/// <c>more</c> and <c>count</c>, because Kubernetes stops reading when its page is full.
+/// </summary>
 internal sealed class RangeStreamMethod(string service, IRangeSource source) : GrpcMethod(service, "RangeStream", GrpcMethodKind.ServerStream)
 {
     private const byte ResponseTag = (1 << 3) | 2;
 
     public override Type RequestType => typeof(RangeRequest);
+
+    /// <summary>etcd's Go client repeats a <c>Range</c> at another member, but never this call.</summary>
+    public override bool EndsAtStop => false;
 
     public override async ValueTask HandleAsync(GrpcCall call)
     {
@@ -151,13 +157,22 @@ internal sealed class RangeStreamMethod(string service, IRangeSource source) : G
         }
 
         using RangeReply reply = await source.OpenRangeStreamAsync(request, call.Context);
+        if (reply.IsSmall && !call.MustCount(reply.WireBytes))
+        {
+            // Do not flush: headers, message and trailers are sent together at the end of the call.
+            reply.MoveNext();
+            WriteMessage(call, reply, isLast: true);
+            return;
+        }
+
         bool isLast = false;
         while (!isLast)
         {
             await reply.BeginTurnAsync(cancellation);
             try
             {
-                isLast = !reply.MoveNext() || reply.IsLastPiece;
+                reply.MoveNext();
+                isLast = reply.IsLastPiece;
                 WriteMessage(call, reply, isLast);
             }
             finally
