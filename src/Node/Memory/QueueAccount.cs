@@ -52,7 +52,7 @@ internal struct QueueAccount(QueuedEvents events)
         }
 
         long newBytes = bytes.Small + (bytes.Large > 0 ? events.NewBytesOf(response) : 0);
-        if (!HasRoom(bytes.Total, newBytes, isQueueEmpty, isCurrent: response.Events[0].Kv.ModRevision == response.Header?.Revision))
+        if (!HasRoom(bytes.Total, newBytes, isQueueEmpty, isCurrent: !response.HasPastEvents))
         {
             return false;
         }

@@ -12,6 +12,9 @@ public sealed partial class WatchResponse
     /// <summary>Maximum number of events in a joined response. Only small events are joined, so such a response has at most half a megabyte.</summary>
     private const int MaxJoinedEvents = 32;
 
+    /// <summary>Whether the response was read from history, and begins before the revision that was current then. It is not encoded.</summary>
+    public bool HasPastEvents { get; set; }
+
     /// <summary>Bytes of keys and values in the events.</summary>
     public long PayloadBytes
     {

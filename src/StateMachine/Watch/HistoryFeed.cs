@@ -454,7 +454,7 @@ internal sealed class HistoryFeed(
                     continue;
                 }
 
-                entry.SetRevision(published);
+                entry.SetHistoryRevisions(next - 1, published);
                 watcher.ResumeRevision = watcher.NextRevision;
                 watcher.NextRevision = next;
                 watcher.HadEvents = true;

@@ -63,7 +63,7 @@ internal sealed class Outbox(IWatchSink sink, long maxKeptBytes, EventTotals tot
     {
         if (!IsEmpty && _lastEntry is { IsManualProgress: true })
         {
-            _lastEntry.SetRevision(revision);
+            _lastEntry.SetProgress(revision);
             return false;
         }
 
@@ -234,17 +234,22 @@ internal sealed class OutboxEntry
         KeptBytes = 0;
     }
 
-    public void SetRevision(long revision)
-    {
-        if (_pieces is null)
-        {
-            _firstResponse.Header.Revision = revision;
-            return;
-        }
+    public void SetProgress(long revision) => _firstResponse.Header.Revision = revision;
 
-        foreach (WatchResponse piece in _pieces)
+    /// <summary>
+    /// Gives each response from history the revision up to which it completes its watcher, because some clients resume after that
+    /// revision. Fragments are parts of one response, and so have one revision.
+    /// </summary>
+    /// <param name="completeRevision">The revision up to which the whole entry completes its watcher.</param>
+    /// <param name="currentRevision">The newest revision that other watchers have got.</param>
+    public void SetHistoryRevisions(long completeRevision, long currentRevision)
+    {
+        int count = _pieces?.Count ?? 1;
+        for (int i = 0; i < count; i++)
         {
-            piece.Header.Revision = revision;
+            WatchResponse piece = _pieces?[i] ?? _firstResponse;
+            piece.Header.Revision = i == count - 1 || piece.Fragment ? completeRevision : piece.Events[^1].Kv.ModRevision;
+            piece.HasPastEvents = piece.Events[0].Kv.ModRevision < currentRevision;
         }
     }
 

@@ -73,6 +73,20 @@ public sealed class QueuedEventsTests
     }
 
     [Fact]
+    public void History_of_new_streams_stays_out_of_the_last_quarter_whatever_its_header_names()
+    {
+        bool TryAddPast(long revision)
+        {
+            WatchResponse response = ResponseOf(revision, LargeBytes);
+            response.HasPastEvents = true;
+            return NewQueue().TryAdd(response);
+        }
+
+        Assert.Equal(12, Enumerable.Range(1, 16).Count(revision => TryAddPast(revision)));
+        Assert.True(NewQueue().TryAdd(ResponseOf(17, LargeBytes)));
+    }
+
+    [Fact]
     public void A_stream_is_stalled_only_while_it_holds_memory_and_is_not_read()
     {
         ResponseQueue queue = NewQueue();

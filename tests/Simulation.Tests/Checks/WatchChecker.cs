@@ -94,6 +94,11 @@ internal sealed class WatchChecker(ModelHistory model)
             }
         }
 
+        if (Missing(record, last + 1, response.Header.Revision) is { } skipped)
+        {
+            return $"a header with revision {response.Header.Revision} comes before {skipped}";
+        }
+
         next = last + 1;
         return null;
     }

@@ -44,6 +44,14 @@ public sealed class WatchCheckerTests
     }
 
     [Fact]
+    public void A_header_ahead_of_its_events_is_found()
+    {
+        Comes(2, 2);
+        _segment.Responses[^1].Header.Revision = 3;
+        Assert.Contains("a header with revision 3", new WatchChecker(_model).Check(_record, mustBeLevel: false), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Events_out_of_order_are_found()
     {
         Comes(3, 3);

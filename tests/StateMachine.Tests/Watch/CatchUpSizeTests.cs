@@ -30,6 +30,36 @@ public sealed class CatchUpSizeTests
         Assert.True(responses.Count < 12, "small enough ones travel together");
     }
 
+    [Theory]
+    [InlineData(false, "#0 +k@2 rev=2", "#0 +k@3 rev=4", "#0 +k@5 rev=6")]
+    [InlineData(true, "#0 fragment +k@2 rev=4", "#0 +k@3 rev=4", "#0 +k@5 rev=6")]
+    public void A_response_names_the_revision_up_to_which_its_watcher_is_complete(bool fragment, params string[] expected)
+    {
+        var world = new WatchWorld(streamOptions: new WatchStreamOptions { MaxJoinedBytes = 400, MaxResponseBytes = 400 });
+        foreach (string key in (string[])["k", "k", "other", "k", "other"])
+        {
+            world.Put(key, new string('v', 200));
+        }
+
+        world.Watch(Request("k", start: 2, fragment: fragment));
+        world.Settle(maxRevisions: 3);
+
+        Assert.Equal(expected, world.Sink.TakeTexts());
+    }
+
+    [Fact]
+    public void Only_a_response_that_begins_before_the_current_revision_has_past_events()
+    {
+        var world = new WatchWorld();
+        world.Put("k");
+        world.Put("k");
+        world.Watch(Request("k", start: 2));
+        world.Settle(maxRevisions: 1);
+        world.Put("k");
+
+        Assert.Equal([true, false, false], world.Sink.Take().Select(static response => response.HasPastEvents));
+    }
+
     [Fact]
     public void A_revision_that_never_fits_ends_only_the_watchers_that_need_it()
     {

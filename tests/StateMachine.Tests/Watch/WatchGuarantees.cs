@@ -8,7 +8,7 @@ namespace WebEtcd.StateMachine.Tests.Watch;
 /// <summary>
 /// Checks the responses of one stream against the real history. Ordered: by revision and sub-revision. Unique: no event twice. Reliable: no event missing.
 /// Atomic: a revision is never split over responses. Resumable: a watch that starts in the past gets all events from there. Bookmarkable: a progress
-/// notification comes after all events up to its revision. The checker shares no code with the store.
+/// notification comes after all events up to its revision, and so does the end of a response with events. The checker shares no code with the store.
 /// </summary>
 internal sealed class WatchGuarantees
 {
@@ -18,6 +18,7 @@ internal sealed class WatchGuarantees
     private readonly HashSet<long> _cancelRequests;
     private readonly Dictionary<long, Observed> _watchers = [];
     private Observed? _fragmented;
+    private long _fragmentRevision;
 
     /// <param name="truth">The real history.</param>
     /// <param name="requests">All create requests, in order.</param>
@@ -173,12 +174,18 @@ internal sealed class WatchGuarantees
         long last = response.Events[^1].Kv.ModRevision;
         watcher.Position = last;
         Require(response.Header.Revision >= last, "Bookmarkable", $"a header with {response.Header.Revision} for events up to {last}");
+        Require(_fragmented is null || response.Header.Revision == _fragmentRevision, "Atomic", "fragments with different headers");
         _fragmented = response.Fragment ? watcher : null;
+        _fragmentRevision = response.Header.Revision;
         Require(!response.Fragment || watcher.Request.Fragment, "Atomic", "fragments nobody asked for");
         if (!response.Fragment)
         {
             Event? next = watcher.Expected;
             Require(next is null || next.Kv.ModRevision > last, "Atomic", $"revision {last} is split for watcher {watcher.Id}");
+            Require(
+                next is null || next.Kv.ModRevision > response.Header.Revision,
+                "Bookmarkable",
+                $"a header with {response.Header.Revision} before {Text(next)} for watcher {watcher.Id}");
             watcher.Position = last + 1;
         }
     }

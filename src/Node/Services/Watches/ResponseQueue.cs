@@ -36,7 +36,10 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     private CancellationTokenRegistration _cancellation;
     private CancellationToken _registeredToken;
     private Exception? _error;
+
+    /// <summary>The last response in the queue. Null if that is the last of several fragments, which must keep their common header.</summary>
     private WatchResponse? _lastAdded;
+    private bool _expectsFragment;
     private int _eventCount;
     private int _roundsInTurn;
     private bool _isCompleted;
@@ -82,6 +85,9 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 
+    /// <summary>Whether the queue rejects all further responses.</summary>
+    public bool IsCompleted => Volatile.Read(ref _isCompleted);
+
     /// <inheritdoc cref="QueueAccount.MarkProgress"/>
     public void MarkProgress() => _account.MarkProgress();
 
@@ -103,7 +109,7 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     {
         lock (_gate)
         {
-            bool joins = _responses.Count >= MergeThreshold && _eventCount < MaxEventsForMerge && _lastAdded!.CanJoin(response);
+            bool joins = _responses.Count >= MergeThreshold && _eventCount < MaxEventsForMerge && _lastAdded?.CanJoin(response) == true;
             if (_isCompleted || (!joins && _responses.Count == capacity) || !_account.TryAdd(response, _responses.Count == 0))
             {
                 _hasRefused = true;
@@ -117,7 +123,9 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
                 return true;
             }
 
-            _responses.Enqueue(_lastAdded = response);
+            _responses.Enqueue(response);
+            _lastAdded = _expectsFragment ? null : response;
+            _expectsFragment = response.Fragment;
             WakeReaderLocked();
             return true;
         }

@@ -93,6 +93,27 @@ public sealed class ResponseQueueTests
     }
 
     [Fact]
+    public void The_last_fragment_keeps_its_header_and_later_responses_are_merged_again()
+    {
+        var queue = new ResponseQueue(64, _events, _line, static _ => { });
+        for (int i = 0; i < 20; i++)
+        {
+            WatchResponse fragment = EventAt(1, watchId: 7);
+            fragment.Fragment = i < 19;
+            Assert.True(queue.TryAdd(fragment));
+        }
+
+        Assert.True(queue.TryAdd(EventAt(2, watchId: 7)) && queue.TryAdd(EventAt(3, watchId: 7)));
+        List<long> headers = [];
+        while (queue.TryRead(out WatchResponse? response))
+        {
+            headers.Add(response.Header.Revision);
+        }
+
+        Assert.Equal([.. Enumerable.Repeat(1L, 20), 3], headers);
+    }
+
+    [Fact]
     public async Task An_error_follows_the_waiting_responses()
     {
         var queue = new ResponseQueue(2, _events, _line, static _ => { });
