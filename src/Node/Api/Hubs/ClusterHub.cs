@@ -151,7 +151,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     {
         try
         {
-            return watches.Open(HubAccess.ContextOf(Http, cancellation));
+            return watches.Open(HubAccess.ContextOf(Http, cancellation).WaitingForFirstQuorum());
         }
         catch (EtcdException e)
         {
@@ -205,7 +205,7 @@ internal sealed record MetricsMessage(string ClusterId, string ServingMemberId, 
 }
 
 /// <summary>One response of a watch.</summary>
-/// <param name="Revision">Revision of the store when the response was sent.</param>
+/// <param name="Revision">With events, the revision up to which the watch is complete. It can be below the revision of the store.</param>
 /// <param name="Created">True in the first item, which confirms that the watch has begun.</param>
 /// <param name="Canceled">True in the last item, if the server has ended the watch.</param>
 /// <param name="CompactRevision">The first revision that can be watched, if the watch has ended because its revision was compacted.</param>

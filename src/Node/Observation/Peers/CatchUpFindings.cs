@@ -29,7 +29,7 @@ internal sealed class CatchUpFindings(
         bool hasLeader = state.LeaderId != 0;
 
         // A founder has its own row from the start, and may only be the first one. Any other member was added to a cluster that served.
-        bool isLeftOut = !hasLeader && (own is null || machine.Membership.OthersThan(identity.MemberId).Any(HasLeader));
+        bool isLeftOut = !hasLeader && (own is null || machine.Membership.OthersThan(identity.MemberId).Any(peers.ReportsLeader));
         yield return new Finding(
             isLeftOut && time.GetElapsedTime(_startedAt) >= StartupTime ? FindingLevel.Warning : FindingLevel.Advice,
             FindingCodes.MemberWithoutState,
@@ -42,6 +42,4 @@ internal sealed class CatchUpFindings(
             Subject = options.Name,
         };
     }
-
-    private bool HasLeader(ulong memberId) => peers.Find(memberId) is { Reachable: true, Raft.LeaderId: not 0 };
 }

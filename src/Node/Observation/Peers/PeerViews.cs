@@ -54,6 +54,8 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
         }
     }
 
+    public bool ReportsLeader(ulong memberId) => Find(memberId) is { Reachable: true, Raft.LeaderId: not 0 };
+
     public void Answered(ulong memberId, ObserveAnswer answer, MonotonicMoment received, TimeSpan roundTrip)
     {
         bool isReachableAgain;

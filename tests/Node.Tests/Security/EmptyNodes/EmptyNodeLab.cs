@@ -27,6 +27,8 @@ internal sealed class EmptyNodeLab : IAsyncDisposable
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ended = new();
 
+    public EmptyNodeLab() => Directory.CreateDirectory(Backups);
+
     public AuthNode Source => AuthNode.Of(_nodes[0].Services);
 
     public CallContext Root { get; private set; } = CallContext.None;
@@ -42,17 +44,22 @@ internal sealed class EmptyNodeLab : IAsyncDisposable
     public static async Task<EmptyNodeLab> StartAsync()
     {
         EmptyNodeLab lab = new();
-        Directory.CreateDirectory(lab.Backups);
-        lab._nodes.AddRange(await Task.WhenAll(lab.StartFounderAsync(0, "--backup-schedule=24h"), lab.StartFounderAsync(1)));
-        AuthNode source = lab.Source;
+        await lab.StartClusterAsync();
+        return lab;
+    }
+
+    /// <summary>Starts the two founders, and writes their state.</summary>
+    public async Task StartClusterAsync()
+    {
+        _nodes.InsertRange(0, await Task.WhenAll(StartFounderAsync(0, "--backup-schedule=24h"), StartFounderAsync(1)));
+        AuthNode source = Source;
         await source.Runtime.Consensus.Reads.AskAsync().Soon();
         await source.Leases.GrantAsync(new LeaseGrantRequest { ID = SampleRequests.Lease, TTL = 86400 }, CallContext.None);
         var put = new PutRequest { Key = AuthNode.Bytes(SampleRequests.Key), Value = AuthNode.Bytes(Secret), Lease = SampleRequests.Lease };
         await source.Keys.PutAsync(put, CallContext.None);
         await source.EnableAsync();
-        lab.Root = await source.LoginAsync("root", "rpw");
+        Root = await source.LoginAsync("root", "rpw");
         await Patience.UntilAsync(() => source.Get<BackupJobs>().Full.LastSaved is not null);
-        return lab;
     }
 
     /// <summary>The flags get the cluster's backup location too.</summary>
