@@ -15,7 +15,7 @@ namespace WebEtcd.Bench.Cli;
 internal static class BenchCommand
 {
     private const string Usage = """
-        webetcd-bench put|range|list|page|stream|txn|mixed|watch|follow|lease|login [flags]   one load against one endpoint
+        webetcd-bench put|range|list|page|pagestream|stream|txn|mixed|watch|follow|lease|login [flags]   one load against one endpoint
         webetcd-bench compare [flags]      etcd and WebEtcd side by side
         webetcd-bench slow-disks [flags]   three members with slow and hanging syncs, for both
         webetcd-bench growth [flags]       the cost of more keys, for both
@@ -47,7 +47,7 @@ internal static class BenchCommand
                 "growth" => RunAsync(new Flags(rest), GrowthOptions.Parse, GrowthCommand.RunAsync),
                 "read-growth" => RunAsync(new Flags(rest), ReadGrowthCommand.Parse, command => command.RunAsync()),
                 "large-store" => RunAsync(new Flags(rest, "no-copies"), LargeStoreOptions.Parse, LargeStoreCommand.RunAsync),
-                "kubernetes" => RunAsync(new Flags(rest), KubernetesOptions.Parse, KubernetesCommand.RunAsync),
+                "kubernetes" => RunAsync(new Flags(rest, "range-stream"), KubernetesOptions.Parse, KubernetesCommand.RunAsync),
                 "browse" => RunAsync(new Flags(rest, "no-load"), BrowseOptions.Parse, BrowseCommand.RunAsync),
                 "dashboards" => RunAsync(new Flags(rest, "no-compression", "quick"), DashboardsOptions.Parse, DashboardsCommand.RunAsync),
                 "take-overs" => RunAsync(new Flags(rest), TakeOversOptions.Parse, TakeOversCommand.RunAsync),

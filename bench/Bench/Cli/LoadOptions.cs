@@ -103,7 +103,7 @@ internal sealed record LoadOptions
         => text?.Split(':', 2) is [{ Length: > 0 } name, { Length: > 0 } password] ? (name, password) : throw new UsageException("login needs --user NAME:PASSWORD");
 
     private static bool ParseJson(LoadKind load, Flags flags)
-        => flags.Switch("json") && load is (LoadKind.Watch or LoadKind.Lease or LoadKind.Stream or LoadKind.Follow)
+        => flags.Switch("json") && load is (LoadKind.Watch or LoadKind.Lease or LoadKind.Stream or LoadKind.PageStream or LoadKind.Follow)
             ? throw new UsageException($"--json does not support {load.ToString().ToLowerInvariant()}, only requests with one response")
             : flags.Switch("json");
 }
@@ -122,6 +122,9 @@ internal enum LoadKind
 
     /// <summary>Each client reads 500 keys from a random key on, at one revision.</summary>
     Page,
+
+    /// <summary>Like <see cref="Page"/>, as a stream.</summary>
+    PageStream,
 
     /// <summary>Each client reads all keys as a stream.</summary>
     Stream,

@@ -26,6 +26,8 @@ internal static class Rows
         Rate("mixed-256", "70 % range, 30 % txn, 256 clients", HotKeysLoad(LoadKind.Mixed, 256), true),
         Rate("list-10k", "range of 10,000 keys, 4 clients", HotKeysLoad(LoadKind.List, 4), true),
         Rate("list-page", "range of a page of 500 keys at a revision, 4 clients", HotKeysLoad(LoadKind.Page, 4) with { Revision = HotKeys }, true),
+        new("list-page-stream", "RangeStream of a page of 500 keys at a revision (range where it is missing), 4 clients", "/s", true,
+            measurement => measurement.RunAsync(HotKeysLoad(LoadKind.PageStream, 4) with { Revision = HotKeys }, true, 1, fallback: LoadKind.Page)),
         new("list-stream", "RangeStream of 10,000 keys (range where it is missing), 4 clients", "/s", true,
             measurement => measurement.RunAsync(HotKeysLoad(LoadKind.Stream, 4), true, 1, fallback: LoadKind.List)),
         new("put-beside-list", "put, 16 clients, while 10,000 keys are listed 20 times a second", "/s", true,

@@ -101,8 +101,8 @@ internal sealed class ControlPlane : IDisposable
             await _compactor.CompactAsync(_server);
             Task compactions = CompactAsync(clock);
             await DelayUntilAsync(clock, clock.RecordFromSeconds);
-            double pods = await ObjectLists.ReadAsync(_server, Resource.Pods, ObjectLists.ClientPage);
-            double nodes = await ObjectLists.ReadAsync(_server, Resource.Nodes, ObjectLists.CachePage);
+            double pods = await ObjectLists.ReadAsync(_server, Resource.Pods, ObjectLists.ClientPage, _options.StreamsLists);
+            double nodes = await ObjectLists.ReadAsync(_server, Resource.Nodes, ObjectLists.CachePage, _options.StreamsLists);
             await compactions;
             return new ListTimes(pods, nodes);
         }

@@ -49,6 +49,9 @@ internal sealed record KubernetesOptions
 
     public long QuotaBytes { get; init; }
 
+    /// <summary>Whether lists use <c>RangeStream</c> where the store has it, as Kubernetes 1.37 does.</summary>
+    public bool StreamsLists { get; init; }
+
     /// <exception cref="UsageException">A flag has an invalid value.</exception>
     public static KubernetesOptions Parse(Flags flags)
     {
@@ -68,6 +71,7 @@ internal sealed record KubernetesOptions
             CompactionSeconds = flags.Quantity("compaction", 300),
             WriteMs = flags.Quantity("write-ms", 100),
             WatchMs = flags.Quantity("watch-ms", 200),
+            StreamsLists = flags.Switch("range-stream"),
             QuotaBytes = 1024L * 1024 * 1024 * flags.Number("quota-gib", 64, 1, 1024),
         };
         return options switch

@@ -17,40 +17,42 @@ internal static class ObjectLists
     /// <summary>The page size of a kube-apiserver that fills its cache.</summary>
     public const int CachePage = 10_000;
 
-    private const int HeaderField = 1, RevisionField = 3, KeyValuesField = 2, MoreField = 3, CountField = 4;
-
     /// <summary>Returns the time that the list took, in seconds.</summary>
-    /// <exception cref="IOException">A page failed, or the pages do not have as many keys as the first one announced.</exception>
-    public static async Task<double> ReadAsync(DnsEndPoint server, Resource resource, int pageSize)
+    /// <param name="prefersStream">Whether to use <c>RangeStream</c>, unless the server answers that it does not have that call.</param>
+    /// <exception cref="IOException">A page failed, or does not fit the other pages.</exception>
+    public static async Task<double> ReadAsync(DnsEndPoint server, Resource resource, int pageSize, bool prefersStream)
     {
         using GrpcCaller caller = await GrpcCaller.ConnectAsync(server);
-        string prefix = Registry.PrefixOf(resource);
-        var request = new RangeRequest { Key = ByteString.CopyFromUtf8(prefix), RangeEnd = ByteString.CopyFrom(Registry.EndOf(prefix)), Limit = pageSize };
-        long began = Stopwatch.GetTimestamp(), announced = 0, keys = 0;
-        for (bool isLast = false; !isLast;)
+        var list = new PagedList(Registry.PrefixOf(resource), pageSize);
+        long began = Stopwatch.GetTimestamp();
+        bool isStreamed = prefersStream;
+        do
         {
-            bool isFirst = request.Revision == 0;
-            await caller.CallAsync("/etcdserverpb.KV/Range", request.ToByteArray(), page =>
+            isStreamed = isStreamed && await TryStreamPageAsync(caller, list);
+            if (!isStreamed)
             {
-                isLast = ProtoScan.Varint(page, MoreField) == 0;
-                if (isFirst)
-                {
-                    request.Revision = ProtoScan.Varint(ProtoScan.Bytes(page, HeaderField), RevisionField);
-                    announced = ProtoScan.Varint(page, CountField);
-                }
-                ReadOnlySpan<byte> last = default;
-                for (int position = 0; ProtoScan.TryNext(page, KeyValuesField, ref position, out ReadOnlySpan<byte> keyValue); keys++)
-                {
-                    last = keyValue;
-                }
-                request.Key = KeyAfter(last);
-            });
+                await caller.CallAsync("/etcdserverpb.KV/Range", list.Request.ToByteArray(), list.AddChunk);
+            }
         }
-        return keys == announced ? Stopwatch.GetElapsedTime(began).TotalSeconds : throw new IOException($"a list of {resource} has {keys} of {announced} keys");
+        while (list.EndPage());
+        return Stopwatch.GetElapsedTime(began).TotalSeconds;
     }
 
-    /// <summary>The first possible key after that of an encoded key-value pair.</summary>
-    private static ByteString KeyAfter(ReadOnlySpan<byte> keyValue) => ByteString.CopyFrom([.. ProtoScan.Bytes(keyValue, 1), 0]);
+    private static async Task<bool> TryStreamPageAsync(GrpcCaller caller, PagedList list)
+    {
+        try
+        {
+            await caller.CallAsync(
+                "/etcdserverpb.KV/RangeStream",
+                list.Request.ToByteArray(),
+                chunk => list.AddChunk(ProtoScan.Bytes(chunk, RangeStreamResponse.RangeResponseFieldNumber)));
+            return true;
+        }
+        catch (IOException error) when (GrpcCaller.IsUnimplemented(error))
+        {
+            return false;
+        }
+    }
 }
 
 /// <summary>Compacts history as a kube-apiserver does: it remembers the revision in a key, and compacts to the revision of the time before.</summary>

@@ -82,6 +82,7 @@ internal static class Load
             LoadKind.Range => OperationMix.Of(new RangeOperation(keys, options.Serializable, false)),
             LoadKind.List => OperationMix.Of(new RangeOperation(keys, options.Serializable, true)),
             LoadKind.Page => OperationMix.Of(new PageOperation(keys, options.Serializable, options.Revision)),
+            LoadKind.PageStream => OperationMix.Of(new PageOperation(keys, options.Serializable, options.Revision, isStreamed: true)),
             LoadKind.Stream => OperationMix.Of(new RangeOperation(keys, options.Serializable, true, isStreamed: true)),
             LoadKind.Txn => OperationMix.Of(new TxnOperation(keys)),
             LoadKind.Mixed => new OperationMix(new RangeOperation(keys, options.Serializable, false), new TxnOperation(keys), options.ReadPercent),

@@ -139,14 +139,16 @@ internal sealed class RangeOperation(KeySpace keys, bool serializable, bool read
     }
 }
 
-/// <summary>KV.Range of a page of keys at one revision, starting with a random key. Clients that list keys in pages send such requests.</summary>
-internal sealed class PageOperation(KeySpace keys, bool serializable, long revision) : UnaryOperation
+/// <summary>
+/// KV.Range or KV.RangeStream of a page of keys at one revision, starting with a random key. Clients that list keys in pages send such requests.
+/// </summary>
+internal sealed class PageOperation(KeySpace keys, bool serializable, long revision, bool isStreamed = false) : UnaryOperation
 {
     private const int PageKeys = 500;
     private readonly int _count = Math.Min(PageKeys, Math.Max(1, keys.Keys / 2));
     private readonly byte[] _end = keys.RangeEnd();
 
-    public override string GrpcPath => "/etcdserverpb.KV/Range";
+    public override string GrpcPath => isStreamed ? "/etcdserverpb.KV/RangeStream" : "/etcdserverpb.KV/Range";
 
     public override string JsonPath => "/v3/kv/range";
 

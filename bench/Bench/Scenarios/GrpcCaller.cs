@@ -28,6 +28,9 @@ internal sealed class GrpcCaller : IStreamSink, IDisposable
         return caller;
     }
 
+    /// <summary>Whether a call has failed because the server does not have its method.</summary>
+    public static bool IsUnimplemented(IOException error) => error.Message.Contains("gRPC status 12:", StringComparison.Ordinal);
+
     /// <summary>Makes one call on a new connection.</summary>
     public static async Task<T> CallOnceAsync<T>(DnsEndPoint server, string path, IMessage request, MessageParser<T> parser)
         where T : IMessage<T>

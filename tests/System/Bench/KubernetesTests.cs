@@ -25,10 +25,12 @@ public sealed class KubernetesTests : IAsyncLifetime
         _directory.Dispose();
     }
 
-    [Fact]
-    public async Task A_cluster_that_grows_is_written_watched_and_listed()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_cluster_that_grows_is_written_watched_and_listed(bool streamsLists)
     {
-        using ControlPlane controlPlane = await ControlPlane.ConnectAsync(Server, _options);
+        using ControlPlane controlPlane = await ControlPlane.ConnectAsync(Server, _options with { StreamsLists = streamsLists });
         foreach (int nodes in (int[])[200, 400])
         {
             var shape = new ClusterShape(nodes, _options.PodsPerNode, _options.PodsPerSecond);

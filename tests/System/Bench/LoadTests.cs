@@ -29,7 +29,7 @@ public sealed class LoadTests : IAsyncLifetime
         LoadReport written = await RunAsync(LoadKind.Put, total: Keys, sequential: true);
         Assert.Equal((Keys, 0), (written.Operations, written.Errors));
         Assert.Equal(Keys, await CountAsync());
-        foreach (LoadKind kind in (LoadKind[])[LoadKind.Put, LoadKind.Range, LoadKind.List, LoadKind.Page, LoadKind.Stream, LoadKind.Txn, LoadKind.Mixed])
+        foreach (LoadKind kind in (LoadKind[])[LoadKind.Put, LoadKind.Range, LoadKind.List, LoadKind.Page, LoadKind.PageStream, LoadKind.Stream, LoadKind.Txn, LoadKind.Mixed])
         {
             LoadReport report = await RunAsync(kind, total: 40);
             Assert.True((report.Operations, report.Errors) == (40, 0), $"{kind}: {report.Operations} operations, {string.Join("; ", report.ErrorTexts.Keys)}");
