@@ -1,16 +1,18 @@
-using System.Text;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
+using WebEtcd.SystemTests.Differential.Streams;
 
 namespace WebEtcd.SystemTests.Differential.Operations;
 
 /// <summary>
-/// A watch over the history up to now. It ends with the event of a key that is written for it. Servers may split events into responses in any way,
-/// but never within a revision.
+/// A watch over the history up to now. It ends with the event of a key that is written for it. The responses are compared one by one, unless the
+/// history is so long that a server may cut it.
 /// </summary>
 internal sealed class WatchOperation(WatchCreateRequest create) : IOperation
 {
+    private const int MaxUncutRevisions = 200;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private static readonly ByteString Last = ByteString.CopyFrom(0xff, 0xff);
 
@@ -27,37 +29,25 @@ internal sealed class WatchOperation(WatchCreateRequest create) : IOperation
         request.StartRevision = Math.Min(create.StartRevision, deleted.Value.Header.Revision - 1);
         using var patience = new CancellationTokenSource(Patience);
         using EtcdStream stream = server.Grpc.Open("etcdserverpb.Watch/Watch", patience.Token);
-        var seen = new StringBuilder();
+        StreamDifference? allowed = end - request.StartRevision > MaxUncutRevisions ? StreamDifference.History : null;
+        List<IMessage> seen = [];
         try
         {
             await stream.SendAsync(new WatchRequest { CreateRequest = request });
             while (await stream.ReceiveAsync(WatchResponse.Parser) is { } response)
             {
-                Write(response, seen);
+                seen.Add(response);
                 if (response.Canceled || response.Events.Any(item => item.Kv.ModRevision == end))
                 {
-                    return seen.ToString();
+                    return Transcript.Of(server, seen, allowed);
                 }
             }
 
-            return seen.Append(await stream.StatusAsync()).ToString();
+            return $"{Transcript.Of(server, seen, allowed)}\n{await stream.StatusAsync()}";
         }
         catch (OperationCanceledException)
         {
-            return seen.Append("no end in time").ToString();
-        }
-    }
-
-    private static void Write(WatchResponse response, StringBuilder seen)
-    {
-        if (response.Created || response.Canceled)
-        {
-            seen.Append($"id {response.WatchId} created {response.Created} canceled {response.Canceled} {response.CancelReason} compacted {response.CompactRevision}\n");
-        }
-
-        foreach (Event? item in response.Events)
-        {
-            seen.Append(item).Append('\n');
+            return $"{Transcript.Of(server, seen, allowed)}\nno end in time";
         }
     }
 }
