@@ -18,9 +18,10 @@ internal sealed class PlaygroundControl : IAsyncDisposable
     /// <param name="print">Prints the result of each experiment.</param>
     public static async Task<PlaygroundControl> StartAsync(PlaygroundAccess access, Func<ExperimentRunner> getRunner, Action<string> print)
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        // The other kinds of builder obey ASP.NET Core's variables, and an appsettings.json in the working directory.
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.Services.AddRoutingCore();
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         WebApplication app = builder.Build();
         app.Use((context, next) =>
         {

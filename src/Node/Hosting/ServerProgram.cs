@@ -39,19 +39,14 @@ internal static partial class ServerProgram
     /// <param name="convertAsync">Converts a data directory of another format before it is opened, and returns a line for the log or null.</param>
     public static async Task<int> RunAsync(string[] args, StopSignals signals, Func<NodeOptions, Task<string?>> convertAsync)
     {
-        if (SettingsFile.Check(AppContext.BaseDirectory) is { } mistake)
+        Dictionary<string, string?> variables = EnvironmentVariables();
+        if (!SettingsFile.TryRead(AppContext.BaseDirectory, out IReadOnlyDictionary<string, string?>? settings, out string? mistake))
         {
             await Console.Error.WriteLineAsync($"webetcd: {mistake}");
-            return PrintHelpOrVersion(NodeOptionsParser.Parse(args, EnvironmentVariables())) ? 0 : BadOptions;
+            return PrintHelpOrVersion(NodeOptionsParser.Parse(args, variables)) ? 0 : BadOptions;
         }
 
-        // appsettings.json lies beside the program. The file is read once: to watch it for changes, the host would watch all folders below as well.
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
-            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = ["--hostBuilder:reloadConfigOnChange=false"] });
-
-        // Only flags choose ports. Microsoft's base image sets ASPNETCORE_HTTP_PORTS, and Kestrel would warn that it overrides them.
-        builder.Configuration[WebHostDefaults.HttpPortsKey] = "";
-        NodeOptionsResult parsed = NodeOptionsParser.Parse(args, EnvironmentVariables(), NodeSettings.Read(builder.Configuration));
+        NodeOptionsResult parsed = NodeOptionsParser.Parse(args, variables, settings);
         if (PrintHelpOrVersion(parsed))
         {
             return 0;
@@ -63,8 +58,13 @@ internal static partial class ServerProgram
         if (errors.Count == 0)
         {
             string? imageRoot = Environment.GetEnvironmentVariable(ImageVariable) is null ? null : "/";
-            string[] warnings = [.. parsed.Warnings, .. UnusedEtcdData.Warnings(parsed.Options!, workingDirectory: "", imageRoot)];
-            return await RunAsync(builder, parsed.Options!, warnings, signals, convertAsync);
+            string[] warnings =
+            [
+                .. parsed.Warnings,
+                .. WebHostVariables.Warnings(variables),
+                .. UnusedEtcdData.Warnings(parsed.Options!, workingDirectory: "", imageRoot),
+            ];
+            return await RunAsync(parsed.Options!, warnings, signals, convertAsync);
         }
 
         // Without valid options there is no log, so these are plain lines.
@@ -89,8 +89,7 @@ internal static partial class ServerProgram
     }
 
     private static async Task<int> RunAsync(
-        WebApplicationBuilder builder, NodeOptions options, IReadOnlyList<string> warnings, StopSignals signals,
-        Func<NodeOptions, Task<string?>> convertAsync)
+        NodeOptions options, IReadOnlyList<string> warnings, StopSignals signals, Func<NodeOptions, Task<string?>> convertAsync)
     {
         SystemdSocket.OfProcess.ReportWaiting("Opening the data directory");
         LogReaders readers = LogReaders.OfProcess;
@@ -123,6 +122,10 @@ internal static partial class ServerProgram
         // The nodes of a playground use a simulated disk, which the container creates.
         var playground = PlaygroundAccess.FromEnvironment();
         DataDirectoryOpening? directory = playground is null ? new DataDirectoryOpening(options, memory: memory) : null;
+
+        // The other kinds of builder obey ASP.NET Core's variables and files, which can open ports and change the trust in proxies.
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.WebHost.UseKestrelCore();
         builder.AddNodeLogging(options.Log);
         builder.AddServer(options, new ServerProcess(memory, heap, process, guard, fatalExit), directory, playground);
         if (playground is not null)

@@ -1,38 +1,33 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 
 namespace WebEtcd.Node.Options;
 
-/// <summary>Checks appsettings.json before the web host loads it, because the host ends the process for a mistake, and has no limits.</summary>
+/// <summary>
+/// Reads the <c>WebEtcd</c> section from the sources of an ASP.NET Core application. The web host never gets this configuration.
+/// Each file is checked first, because the library that loads it has no limits.
+/// </summary>
 internal static class SettingsFile
 {
-    // The host takes quadratic time for many names, and a stack frame for each colon in a name.
+    // The library takes quadratic time for many names, and a stack frame for each colon in a name.
     private const int MaxTokens = 5000;
     private const int MaxNameBytes = 300;
 
-    /// <summary>Returns the mistake of the first file that the host would fail to load; null if no mistake was found.</summary>
-    public static string? Check(string directory)
+    /// <param name="settings">See <see cref="NodeSettings.Read"/>.</param>
+    /// <param name="mistake">The mistake of the first file that cannot be used.</param>
+    public static bool TryRead(
+        string directory, [NotNullWhen(true)] out IReadOnlyDictionary<string, string?>? settings, [NotNullWhen(false)] out string? mistake)
     {
-        string environment = Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT")
-            ?? Environment.GetEnvironmentVariable("ASPNETCORE_ENVIRONMENT")
-            ?? Environments.Production;
-        foreach (string name in new[] { "appsettings.json", $"appsettings.{environment}.json" })
-        {
-            string path = Path.Combine(directory, name);
-            try
-            {
-                if (File.Exists(path) && MistakeOf(ConfigText.Read(path)) is { } mistake)
-                {
-                    return $"{path}: {mistake}";
-                }
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                return $"{path}: {e.Message}";
-            }
-        }
-
-        return null;
+        // Later sources override earlier ones. A member whose data-dir came from a source that is dropped here would start empty.
+        using ConfigurationManager sources = new();
+        sources.AddEnvironmentVariables("ASPNETCORE_").AddEnvironmentVariables("DOTNET_");
+        string environment = sources[HostDefaults.EnvironmentKey] ?? Environments.Production;
+        mistake = AddFile(sources, Path.Combine(directory, "appsettings.json"))
+            ?? AddFile(sources, Path.Combine(directory, $"appsettings.{environment}.json"));
+        sources.AddEnvironmentVariables();
+        settings = mistake is null ? NodeSettings.Read(sources) : null;
+        return mistake is null;
     }
 
     public static string? MistakeOf(string text)
@@ -45,7 +40,7 @@ internal static class SettingsFile
         try
         {
             byte[] json = Encoding.UTF8.GetBytes(text);
-            return IsTooLarge(json) ? "the file has too many names, or too long ones." : FindMistakeForHost(json);
+            return IsTooLarge(json) ? "the file has too many names, or too long ones." : FindKestrelSettings(json);
         }
         catch (JsonException e)
         {
@@ -54,6 +49,32 @@ internal static class SettingsFile
         catch (Exception e) when (e is FormatException or InvalidOperationException)
         {
             return e.Message;
+        }
+    }
+
+    /// <summary>Returns the file's mistake; null if the file was added, or does not exist.</summary>
+    private static string? AddFile(ConfigurationManager sources, string path)
+    {
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
+        try
+        {
+            string text = ConfigText.Read(path);
+            if (MistakeOf(text) is { } mistake)
+            {
+                return $"{path}: {mistake}";
+            }
+
+            using MemoryStream stream = new(Encoding.UTF8.GetBytes(text));
+            sources.AddJsonStream(stream);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"{path}: {e.Message}";
         }
     }
 
@@ -71,26 +92,13 @@ internal static class SettingsFile
         return false;
     }
 
-    /// <summary>The host reads its own sections <c>Kestrel</c> and <c>Logging</c>, although the node has flags for both.</summary>
-    private static string? FindMistakeForHost(byte[] json)
+    /// <summary>These settings have no effect, so the node would lack the ports or the TLS that the file asks for.</summary>
+    private static string? FindKestrelSettings(byte[] json)
     {
         using MemoryStream stream = new(json);
         IConfiguration settings = new ConfigurationBuilder().AddJsonStream(stream).Build();
-        if (settings.GetSection("Kestrel:Endpoints").Exists() || settings.GetSection("Kestrel:Certificates").Exists())
-        {
-            return $"the section Kestrel cannot set ports or certificates. Use {NodeSettings.Section}:listen-client-urls and the flags for TLS.";
-        }
-
-        foreach ((string name, string? value) in settings.GetSection("Logging").AsEnumerable())
-        {
-            bool isLevel = name.Contains(":LogLevel:", StringComparison.OrdinalIgnoreCase) && !string.IsNullOrEmpty(value);
-            bool isSwitch = name.Equals("Logging:CaptureScopes", StringComparison.OrdinalIgnoreCase) && value is not null;
-            if ((isLevel && !Enum.TryParse<LogLevel>(value, ignoreCase: true, out _)) || (isSwitch && !bool.TryParse(value, out _)))
-            {
-                return $"{name} cannot be '{value}'. The level of the node's log is {NodeSettings.Section}:log-level.";
-            }
-        }
-
-        return null;
+        return settings.GetSection("Kestrel:Endpoints").Exists() || settings.GetSection("Kestrel:Certificates").Exists()
+            ? $"the section Kestrel cannot set ports or certificates. Use {NodeSettings.Section}:listen-client-urls and the flags for TLS."
+            : null;
     }
 }

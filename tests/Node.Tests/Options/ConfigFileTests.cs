@@ -110,7 +110,7 @@ public sealed class ConfigFileTests
     [InlineData("[1]", "must be an object")]
     [InlineData("{\"a\": 1, \"A\": 2}", "duplicate key")]
     [InlineData("{\"a\": \"\\ud800\"}", "UTF-16")]
-    [InlineData("{\"Logging\": {\"LogLevel\": {\"Default\": \"warn\"}}}", "Logging:LogLevel:Default cannot be 'warn'")]
+    [InlineData("{\"Kestrel\": {\"Certificates\": {\"Default\": {}}}}", "cannot set ports or certificates")]
     [InlineData("{\"Kestrel\": {\"Endpoints\": {\"a\": {}}}}", "cannot set ports")]
     public void Mistakes_in_appsettings_are_named(string text, string reason) =>
         Assert.Contains(reason, SettingsFile.MistakeOf(text), StringComparison.Ordinal);

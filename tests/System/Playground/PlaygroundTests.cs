@@ -22,7 +22,8 @@ public sealed partial class PlaygroundTests
             directory["data"],
             ("ETCD_CONFIG_FILE", directory["real.yaml"]),
             ("ETCD_WAL_DIR", directory["real-log"]),
-            ("ETCD_INITIAL_CLUSTER", "real=http://127.0.0.1:1"));
+            ("ETCD_INITIAL_CLUSTER", "real=http://127.0.0.1:1"),
+            ("Kestrel__Endpoints__Http__Url", "no address, which would end a server that reads it"));
         int leader = await LeaderAsync(playground, followers: 2);
         Assert.False(Directory.Exists(directory["real-log"]));
 
