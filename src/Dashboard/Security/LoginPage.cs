@@ -91,7 +91,8 @@ internal static class LoginPage
             $"""
             <!DOCTYPE html>
             <html lang="en">
-            <head><meta charset="utf-8" /><base href="{HtmlEncode(http.Request.PathBase)}/" />
+            <head><meta charset="utf-8" /><meta name="referrer" content="{PageGuard.ReferrerPolicy}" />
+            <base href="{HtmlEncode(http.Request.PathBase)}/" />
             <meta name="viewport" content="width=device-width, initial-scale=1" /><meta name="color-scheme" content="light dark" />
             <title>{HtmlEncode(label.TitleOf(title))}</title><link rel="icon" type="image/svg+xml" href="{assets.Link("favicon.svg")}" />
             <link rel="stylesheet" href="{assets.Link(AssetBundle.Styles.Path)}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script></head>

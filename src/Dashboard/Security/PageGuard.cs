@@ -20,6 +20,12 @@ internal static class PageGuard
     /// <summary>A hint for error messages: behind a proxy, a page can seem to have another origin.</summary>
     public const string ProxyHint = "If you use a proxy, add it to --trusted-proxies and let it send X-Forwarded-Proto and X-Forwarded-Host.";
 
+    /// <summary>
+    /// Addresses contain keys, so other sites must not get them. With "no-referrer", browsers would send "Origin: null" with forms, which
+    /// is refused. A proxy may replace the header, so pages with a form repeat the policy in a meta element, which takes precedence.
+    /// </summary>
+    public const string ReferrerPolicy = "same-origin";
+
     public static async Task RunAsync(HttpContext context, RequestDelegate next)
     {
         PathString path = context.Request.Path;
@@ -40,9 +46,7 @@ internal static class PageGuard
             string origins = string.Join(' ', memberOrigins.Distinct(StringComparer.Ordinal).Take(MemberOrigins.MaxCount).Prepend("'self'"));
             headers.ContentSecurityPolicy = $"{Policy}; form-action {origins}; connect-src {origins}";
             headers.XContentTypeOptions = "nosniff";
-
-            // Addresses contain keys, so other sites must not get them. With "no-referrer", browsers would send "Origin: null" with forms, and the login would refuse them.
-            headers["Referrer-Policy"] = "same-origin";
+            headers["Referrer-Policy"] = ReferrerPolicy;
             headers["Cross-Origin-Opener-Policy"] = "same-origin";
             headers["Permissions-Policy"] = "camera=(), geolocation=(), microphone=()";
             headers.CacheControl = "no-store";

@@ -100,8 +100,14 @@ internal readonly struct ForwardedAddress
     public static ForwardedAddress Read(IHeaderDictionary headers, Func<IPAddress, bool> isTrusted)
     {
         int proxyCount = CountProxies(SplitHeader(headers[ForHeader]), isTrusted);
-        string? scheme = ValueOf(headers[ProtoHeader], proxyCount)?.ToLowerInvariant();
-        scheme = scheme is "http" or "https" ? scheme : null;
+
+        // Traefik reports the scheme of a WebSocket, while the browser sends the origin of its page.
+        string? scheme = ValueOf(headers[ProtoHeader], proxyCount)?.ToLowerInvariant() switch
+        {
+            "http" or "ws" => "http",
+            "https" or "wss" => "https",
+            _ => null,
+        };
         string? prefix = ValueOf(headers[PrefixHeader], proxyCount)?.TrimEnd('/');
         return new ForwardedAddress { Scheme = scheme, Host = HostOf(ValueOf(headers[HostHeader], proxyCount), scheme), Client = ClientOf(ValueOf(headers[ForHeader], proxyCount)), Prefix = IsPath(prefix) ? prefix : null };
     }

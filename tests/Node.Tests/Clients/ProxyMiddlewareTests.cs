@@ -20,7 +20,10 @@ public sealed class ProxyMiddlewareTests
     [InlineData(Near, "/ui", "Proto: HTTPS | Host: ops.example:443", "https://ops.example /ui")]
     [InlineData(Near, "/ui", "Proto: https", "https://node:2379 /ui")]
     [InlineData(Near, "/ui", "Host: [2001:db8::1]:8080", "http://[2001:db8::1]:8080 /ui")]
+    [InlineData(Near, "/ui", "Proto: wss | Host: ops.example:443", "https://ops.example /ui")]
+    [InlineData(Near, "/ui", "Proto: WS | Host: ops.example:80", "http://ops.example /ui")]
     // Headers of other senders are ignored.
+    [InlineData(Stranger, "/ui", "Proto: wss", "http://node:2379 /ui")]
     [InlineData(Stranger, "/ui", "Proto: https | Host: ops.example | Prefix: /a", "http://node:2379 /ui")]
     [InlineData(null, "/ui", "Proto: https", "http://node:2379 /ui")]
     // Of several proxies, the outermost trusted one counts; values before it come from the client.
@@ -37,6 +40,17 @@ public sealed class ProxyMiddlewareTests
     [InlineData(Near, "/ui/keys", "Prefix: /a/b", "http://node:2379 /a/b + /ui/keys")]
     public void A_request_has_the_address_that_a_trusted_proxy_reports(string? sender, string path, string forwarded, string seen) =>
         Assert.Equal(seen, Seen(sender, path, forwarded, ""));
+
+    [Theory]
+    [InlineData("http")]
+    [InlineData("ws")]
+    public async Task A_proxy_without_TLS_is_recognized_in_front_of_a_node_with_TLS(string reported)
+    {
+        DefaultHttpContext http = Request(Near, "/ui", $"Proto: {reported}");
+        http.Request.Scheme = "https";
+        await new ProxyMiddleware(_ => Task.CompletedTask, Trusted, "").InvokeAsync(http);
+        Assert.Equal("http", http.Request.Scheme);
+    }
 
     [Theory]
     [InlineData(Stranger, "/base/ui/keys", "", "http://node:2379 /base + /ui/keys")]
@@ -59,6 +73,7 @@ public sealed class ProxyMiddlewareTests
     [InlineData("evil.example:2379", "Proto: https | Host: localhost", "User-Agent: Mozilla/5.0", 421)]
     [InlineData("evil.example:2379", "Host: evil.example", "Origin: http://evil.example", 421)]
     // Another site.
+    [InlineData("ops.example", "Proto: wss", "Origin: https://evil.example", 403)]
     [InlineData("ops.example", "Proto: https", "Origin: https://evil.example", 403)]
     [InlineData("ops.example", "Proto: https | Host: ops.example", "Sec-Fetch-Site: cross-site", 403)]
     // The proxy replaces the host, and does not report it.

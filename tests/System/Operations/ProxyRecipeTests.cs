@@ -60,6 +60,17 @@ public sealed class ProxyRecipeTests : ClusterTest
         await CheckWatchesAsync(member, proxy, [proxy.Root], HttpVersion.Version20, static () => Task.CompletedTask);
     }
 
+    [Fact]
+    public async Task Behind_Traefik_keys_keep_their_names_and_watches_get_events()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the recipes are for WebEtcd");
+        ClusterMember member = (await StartAsync(new ClusterOptions { Size = 1 })).Members[0];
+        await using ReverseProxy proxy = await ReverseProxy.StartTraefikAsync(new Uri(member.Ports.ClientUrl));
+
+        await CheckKeysAsync(member, proxy, proxy.Root);
+        await CheckWatchesAsync(member, proxy, [proxy.Root], HttpVersion.Version20, static () => Task.CompletedTask);
+    }
+
     private static async Task CheckKeysAsync(ClusterMember member, ReverseProxy proxy, Uri root)
     {
         using HttpClient http = CreateClient(proxy);

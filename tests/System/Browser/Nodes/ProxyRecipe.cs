@@ -13,6 +13,10 @@ internal static partial class ProxyRecipe
 
     public static string Caddy => Find("caddyfile", "reverse_proxy");
 
+    public static string TraefikStatic => Find("yaml", "sanitizePath");
+
+    public static string TraefikRoutes => Find("yaml", "loadBalancer");
+
     /// <summary>The first recipe with the change that the manual names for <c>--ui-base-path</c>.</summary>
     public static string NginxBelow(string basePath) => Change(Nginx, "location / {", $"location {basePath}/ {{");
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Net;
 using System.Net.Sockets;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Tls;
@@ -7,8 +8,8 @@ using WebEtcd.SystemTests.Tls;
 namespace WebEtcd.SystemTests.Browser.Nodes;
 
 /// <summary>
-/// A real nginx or Caddy that ends TLS in front of a node. It runs recipes of the manual, each on its own port. Only their addresses and
-/// certificates are replaced.
+/// A real nginx, Caddy or Traefik that ends TLS in front of a node. It runs recipes of the manual, each on its own port. Only their
+/// addresses and certificates are replaced.
 /// </summary>
 internal sealed class ReverseProxy : IAsyncDisposable
 {
@@ -47,6 +48,9 @@ internal sealed class ReverseProxy : IAsyncDisposable
         new ReverseProxy(recipes.Length).RunNginxAsync(node, defaults, recipes);
 
     public static Task<ReverseProxy> StartCaddyAsync(Uri node) => new ReverseProxy(1).RunCaddyAsync(node);
+
+    /// <param name="headers">Options of Traefik's <c>headers</c> middleware; null for none.</param>
+    public static Task<ReverseProxy> StartTraefikAsync(Uri node, string? headers = null) => new ReverseProxy(1).RunTraefikAsync(node, headers);
 
     public async ValueTask DisposeAsync()
     {
@@ -96,22 +100,64 @@ internal sealed class ReverseProxy : IAsyncDisposable
         return RunAsync("caddy", ["run", "--config", "proxy.conf", "--adapter", "caddyfile"], Options + recipe);
     }
 
-    /// <summary>Skips the test if the program is not installed.</summary>
-    private async Task<ReverseProxy> RunAsync(string program, string[] arguments, string configuration)
+    private async Task<ReverseProxy> RunTraefikAsync(Uri node, string? headers)
     {
-        ProcessStartInfo start = new(program, arguments) { RedirectStandardError = true, WorkingDirectory = _directory.Root };
+        string routes = ProxyRecipe.Change(ProxyRecipe.TraefikRoutes, NodeOfRecipes, node.Authority);
+        routes = ProxyRecipe.Change(routes, "etcd.example.org", Root.Host);
+        routes = ProxyRecipe.Change(ProxyRecipe.Change(routes, "etcd.pem", _certificate.CertFile), "etcd.key", _certificate.KeyFile);
+        if (headers is not null)
+        {
+            routes = ProxyRecipe.Change(routes, "service: webetcd\n", "service: webetcd\n      middlewares: [hardening]\n");
+            routes = ProxyRecipe.Change(routes, "  services:\n", $"  middlewares:\n    hardening:\n      headers: {{{headers}}}\n  services:\n");
+        }
+
+        await File.WriteAllTextAsync(_directory["routes.yaml"], routes);
+
+        // With these options, Traefik contacts no other host.
+        const string Offline = "global: {checkNewVersion: false, sendAnonymousUsage: false}\n";
+        string configuration = Offline + ProxyRecipe.Change(ProxyRecipe.TraefikStatic, "\":443\"", Root.Authority);
+        return await RunAsync("traefik", ["--configFile=proxy.yaml"], configuration, "proxy.yaml", HasRoutesAsync);
+    }
+
+    /// <summary>Traefik opens its port first, and closes connections or answers 404 until it has loaded the routes. The node need not run yet.</summary>
+    private async Task<bool> HasRoutesAsync()
+    {
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
+        using var http = new HttpClient(handler);
+        try
+        {
+            using HttpResponseMessage answer = await http.GetAsync(new Uri(Root, "livez"));
+            return answer.StatusCode != HttpStatusCode.NotFound;
+        }
+        catch (HttpRequestException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Skips the test if the program is not installed.</summary>
+    private async Task<ReverseProxy> RunAsync(
+        string program, string[] arguments, string configuration, string file = "proxy.conf", Func<Task<bool>>? isReady = null)
+    {
+        ProcessStartInfo start = new(program, arguments)
+        {
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            WorkingDirectory = _directory.Root,
+        };
         start.Environment["PATH"] += ":/usr/sbin";
         start.Environment["XDG_DATA_HOME"] = _directory.Root;
         start.Environment["XDG_CONFIG_HOME"] = _directory.Root;
         try
         {
-            await File.WriteAllTextAsync(_directory["proxy.conf"], configuration);
+            await File.WriteAllTextAsync(_directory[file], configuration);
             _process = Process.Start(start)!;
-            Task<string> errors = _process.StandardError.ReadToEndAsync();
+            Task<string[]> output = Task.WhenAll(_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
             await Eventually.TrueAsync($"the port of {program}", async () =>
             {
-                Assert.False(_process.HasExited, _process.HasExited ? await errors : "");
-                return await IsOpenAsync(Addresses[^1]);
+                Assert.False(_process.HasExited, _process.HasExited ? string.Concat(await output) : "");
+                return await IsOpenAsync(Addresses[^1]) && (isReady is null || await isReady());
             });
             return this;
         }
