@@ -2,6 +2,7 @@ using System.Net;
 using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
+using WebEtcd.Cli;
 
 namespace WebEtcd.Node.Backups;
 
@@ -82,16 +83,30 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
         catch (Exception error) when (error is AmazonServiceException or AmazonClientException or HttpRequestException)
         {
             HttpRequestException? cause = error as HttpRequestException ?? error.InnerException as HttpRequestException;
-            throw Failure(cause is null ? "the store cannot be reached" : $"the store cannot be reached: {cause.Message}");
+            throw Failure(cause switch
+            {
+                null => "the store cannot be reached",
+                { InnerException: S3Certificate.RejectedException rejection } => rejection.Message,
+
+                // No request is sent before the handshake has ended, so its errors cannot quote one.
+                { HttpRequestError: HttpRequestError.SecureConnectionError } => $"the store cannot be reached: {ErrorText.Of(cause).TrimEnd('.')}",
+
+                // The runtime quotes the invalid line, which may be an echo of the request.
+                { HttpRequestError: HttpRequestError.InvalidResponse } => "the answer is not valid HTTP",
+                _ => $"the store cannot be reached: {cause.Message.TrimEnd('.')}",
+            });
         }
     }
 
     /// <summary>The library's exception is left out, since it would be logged as well.</summary>
     public IOException Failure(string reason, UnauthorizedAccessException? refusal = null) => new($"{address}: {reason}.", refusal);
 
+    /// <summary>The codes of errors that S3 passes on have a dot, such as <c>KMS.DisabledException</c>.</summary>
+    private static bool IsOfCode(char character) => char.IsAsciiLetterOrDigit(character) || character == '.';
+
     private static string Explain(AmazonServiceException error)
     {
-        string code = error.ErrorCode is { Length: > 0 and < MaxCodeCharacters } errorCode && errorCode.All(char.IsAsciiLetterOrDigit) ? errorCode : "";
+        string code = error.ErrorCode is { Length: > 0 and < MaxCodeCharacters } errorCode && errorCode.All(IsOfCode) ? errorCode : "";
         string answer = $"the store answers {(int)error.StatusCode}{(code.Length > 0 ? $" ({code})" : "")}";
         return (error.StatusCode, code) switch
         {

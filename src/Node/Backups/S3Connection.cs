@@ -106,6 +106,7 @@ internal static class S3Connection
             // The library follows redirects itself, since it must sign the request again.
             SocketsHttpHandler handler = HttpHandlers.Create();
             handler.AllowAutoRedirect = false;
+            handler.SslOptions.RemoteCertificateValidationCallback = S3Certificate.Verify;
 
             // This timeout would end with the headers of an answer, so each request has a deadline instead.
             return new HttpClient(new WholeAnswers(handler)) { Timeout = Timeout.InfiniteTimeSpan };

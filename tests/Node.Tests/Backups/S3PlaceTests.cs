@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using Amazon.Util;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Owners;
@@ -170,6 +173,7 @@ public sealed class S3PlaceTests : IDisposable
     [InlineData(404, "NoSuchBucket", "there is no such bucket")]
     [InlineData(400, "AuthorizationHeaderMalformed", "the bucket is in another region")]
     [InlineData(500, "InternalError", "the store answers 500 (InternalError)")]
+    [InlineData(400, "KMS.DisabledException", "the store answers 400 (KMS.DisabledException)")]
     [InlineData(400, "<" + S3Server.Secret + ">", "the store answers 400")]
     public async Task Errors_of_the_store_are_translated(int status, string code, string words)
     {
@@ -186,6 +190,44 @@ public sealed class S3PlaceTests : IDisposable
     {
         IBackupPlace place = BackupPlaces.Open("s3://bucket", new S3Settings(new Uri($"http://127.0.0.1:{LoopbackPorts.Free()}"), null));
         Assert.Contains("s3://bucket: the store cannot be reached", (await Assert.ThrowsAsync<IOException>(() => place.ListAsync(default))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_failed_handshake_names_its_cause()
+    {
+        var withoutTls = new S3Settings(new UriBuilder(_server.Url) { Scheme = "https" }.Uri, null);
+        IOException error = await Assert.ThrowsAsync<IOException>(() => BackupPlaces.Open("s3://bucket", withoutTls).ListAsync(default));
+        Assert.Contains("The SSL connection could not be established: ", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_answer_that_echoes_the_signature_is_not_quoted()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        _ = EchoAsync();
+        IBackupPlace place = BackupPlaces.Open("s3://bucket", new S3Settings(new Uri($"http://{listener.LocalEndpoint}"), null));
+
+        IOException error = await Assert.ThrowsAsync<IOException>(() => place.ListAsync(default));
+
+        Assert.Equal("s3://bucket: the answer is not valid HTTP.", error.Message);
+
+        // Ends with an exception when the listener is disposed.
+        async Task EchoAsync()
+        {
+            while (true)
+            {
+                using TcpClient client = await listener.AcceptTcpClientAsync();
+                using var reader = new StreamReader(client.GetStream());
+                string echo = "";
+                while (await reader.ReadLineAsync() is { Length: > 0 } line)
+                {
+                    echo = line.StartsWith("Authorization", StringComparison.Ordinal) ? line : echo;
+                }
+
+                await client.GetStream().WriteAsync(Encoding.ASCII.GetBytes(echo + "\r\n\r\n"));
+            }
+        }
     }
 
     [Fact]

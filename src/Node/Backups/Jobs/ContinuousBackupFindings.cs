@@ -28,7 +28,8 @@ internal static class ContinuousBackupFindings
                     (problem, "Check the state of the backup on the leader, and check the network between the leader and this member."),
                 { Problem: { } problem } =>
                     (problem.TrimEnd('.') + ".",
-                        $"Check that {state.Place} is writable and has free space. The backup is retried automatically."),
+                        $"If the error names no remedy, check that {state.Place} is writable and has free space. "
+                            + "The backup is retried automatically."),
                 { AwaitsFullBackup: true, IsWithoutLeader: true } =>
                     ("The continuous backup needs a full backup before it can continue, and this member cannot take one without a leader.",
                         "This member has no leader, so resolve that first. The full backup is then taken automatically."),

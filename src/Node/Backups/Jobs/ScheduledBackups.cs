@@ -141,7 +141,12 @@ internal sealed partial class ScheduledBackups(
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
+            // Otherwise the log would be silent about a wrong backup location until the first attempt, which is minutes later.
             problem ??= BackupPlanner.ReasonOf(error);
+            if (!hasAttempted && planner.State.Problem is null)
+            {
+                ListingFailed(logger, problem);
+            }
         }
 
         if (hasAttempted)
@@ -274,6 +279,9 @@ internal sealed partial class ScheduledBackups(
             while (await parts.MoveNextAsync());
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The backups cannot be listed: {Reason}")]
+    private static partial void ListingFailed(ILogger logger, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The scheduled backup failed; retrying: {Reason}")]
     private static partial void Failed(ILogger logger, string reason);
