@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
@@ -19,7 +20,7 @@ internal sealed record Reporter(string Member, string ClusterUid, string Cluster
 }
 
 /// <summary>Formats notifications for a service. Most services refuse unknown fields.</summary>
-internal static class MessageWriter
+internal static partial class MessageWriter
 {
     /// <summary>Maximum length of a Discord message.</summary>
     private const int MaxDiscordCharacters = 2000;
@@ -44,10 +45,10 @@ internal static class MessageWriter
         {
             MessageFormat.Slack => new JsonObject { ["text"] = EscapeForSlack(CodeBefore(text, cluster)) },
             MessageFormat.Teams => TeamsCard(text, cluster),
-            MessageFormat.Discord => DiscordMessage(CodeBefore(text, cluster)),
+            MessageFormat.Discord => DiscordMessage(CodeBefore(DiscordMarkup().Replace(text, @"\$0"), cluster)),
 
             // Google Chat has no escape for the bracket that begins a link or a mention.
-            MessageFormat.GoogleChat => new JsonObject { ["text"] = CodeBefore(text, cluster.Replace('<', '‹')) },
+            MessageFormat.GoogleChat => new JsonObject { ["text"] = CodeBefore(text, cluster).Replace('<', '‹') },
             MessageFormat.Alertmanager => new JsonArray(
                 [.. notification.Announced.Select(
                     first => WithEnd(AlertmanagerAlert(notification, first, reporter), notification, receiverNow))]),
@@ -75,6 +76,13 @@ internal static class MessageWriter
         .Replace("&", "&amp;", StringComparison.Ordinal)
         .Replace("<", "&lt;", StringComparison.Ordinal)
         .Replace(">", "&gt;", StringComparison.Ordinal);
+
+    /// <summary>
+    /// The characters that get a backslash, which Discord does not display. It would display one inside of a URL, so colons are escaped too:
+    /// then no URL becomes a link, and no part of an IPv6 address an emoji.
+    /// </summary>
+    [GeneratedRegex(@"[\\`*_~|\[\]<>#@]|:(?=\S)")]
+    private static partial Regex DiscordMarkup();
 
     private static JsonObject DiscordMessage(string text) => new()
     {
@@ -118,13 +126,18 @@ internal static class MessageWriter
     {
         if (cluster.Length > 0)
         {
-            // Unlike a TextBlock, a TextRun is not Markdown.
-            var name = new JsonObject { ["type"] = "TextRun", ["text"] = cluster, ["weight"] = "Bolder" };
-            yield return new JsonObject { ["type"] = "RichTextBlock", ["inlines"] = new JsonArray(name) };
+            yield return TeamsBlock(new JsonObject { ["type"] = "TextRun", ["text"] = cluster, ["weight"] = "Bolder" });
         }
 
-        yield return new JsonObject { ["type"] = "TextBlock", ["text"] = text, ["wrap"] = true };
+        // The end of a line marks the end of a command, so each line gets a block.
+        foreach (string line in text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            yield return TeamsBlock(new JsonObject { ["type"] = "TextRun", ["text"] = line });
+        }
     }
+
+    /// <summary>Unlike a TextBlock, a TextRun is not Markdown.</summary>
+    private static JsonObject TeamsBlock(JsonObject run) => new() { ["type"] = "RichTextBlock", ["inlines"] = new JsonArray(run) };
 
     // Alertmanager identifies alerts by their labels, and another member may report the end. So labels lack the sender.
     // They keep the title and level that were announced: with other labels, the first alert would expire and count as resolved.

@@ -109,6 +109,40 @@ public sealed class MessageFormatTests
         Assert.StartsWith(start, found.GetString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("GoogleChat", "<users/all> <http://a.example|open>", "‹users/all> ‹http://a.example|open>")]
+    [InlineData("GoogleChat", "get '' -w json > keys.json", "get '' -w json > keys.json")]
+    [InlineData("Discord", "[open](http://a.example)", @"\[open\](http\://a.example)")]
+    [InlineData("Discord", @"\<@1> <#2> @everyone", @"\\\<\@1\> \<\#2\> \@everyone")]
+    [InlineData("Discord", "`a` *b* _c_ ~~d~~ ||e||", @"\`a\` \*b\* \_c\_ \~\~d\~\~ \|\|e\|\|")]
+    [InlineData("Discord", "run: x --endpoints=http://[fd00:100::1]:2379", @"run: x --endpoints=http\://\[fd00\:100\:\:1\]\:2379")]
+    [InlineData("Slack", "<!channel> [a](b) _c_", "&lt;!channel&gt; [a](b) _c_")]
+    [InlineData("Json", "<users/all> [a](b) _c_", "<users/all> [a](b) _c_")]
+    public void A_name_becomes_neither_a_mention_nor_a_link(string format, string title, string sent)
+    {
+        JsonElement message = WithTitle(Enum.Parse<MessageFormat>(format), title);
+        Assert.Equal($"Solved: {sent}. (reported by n2)", message.GetProperty(format == "Discord" ? "content" : "text").GetString());
+    }
+
+    [Fact]
+    public void Teams_gets_each_line_as_plain_text()
+    {
+        JsonElement card = WithTitle(MessageFormat.Teams, "[open](http://a.example)\n\n1. _a_").GetProperty("attachments")[0].GetProperty("content");
+        Assert.Equal(["Solved: [open](http://a.example)", "1. _a_. (reported by n2)"], card.GetProperty("body").EnumerateArray().Select(TextRunOf));
+    }
+
+    [Theory]
+    [InlineData("", "_")]
+    [InlineData("a", "_")]
+    [InlineData("", "😀")]
+    [InlineData("a", "😀")]
+    public void Discord_gets_at_most_2000_characters_with_the_escapes(string start, string repeated)
+    {
+        string title = start + string.Concat(Enumerable.Repeat(repeated, 1500));
+        string content = WithTitle(MessageFormat.Discord, title).GetProperty("content").GetString()!;
+        Assert.Equal((2000, '…'), (content.Length, content[^1]));
+    }
+
     [Fact]
     public void Members_with_different_names_for_their_cluster_send_the_same_name()
     {
@@ -153,7 +187,18 @@ public sealed class MessageFormatTests
         attachment.GetProperty("contentType").GetString() == "application/vnd.microsoft.card.adaptive"
         && Has(attachment.GetProperty("content"), "$schema", "type", "version", "body")
         && attachment.GetProperty("content").GetProperty("type").GetString() == "AdaptiveCard"
-        && attachment.GetProperty("content").GetProperty("body").EnumerateArray().All(block => block.GetProperty("type").GetString() == "TextBlock" && block.GetProperty("text").GetString()!.Length > 0);
+        && attachment.GetProperty("content").GetProperty("body").EnumerateArray().All(block => TextRunOf(block).Length > 0);
+
+    private static string TextRunOf(JsonElement block)
+    {
+        Assert.Equal("RichTextBlock", block.GetProperty("type").GetString());
+        JsonElement run = Assert.Single(block.GetProperty("inlines").EnumerateArray());
+        Assert.Equal("TextRun", run.GetProperty("type").GetString());
+        return run.GetProperty("text").GetString()!;
+    }
+
+    private static JsonElement WithTitle(MessageFormat format, string title) => JsonElement.Parse(MessageWriter.Write(
+        format, new FindingNotice(Finding with { Title = title }, FindingEnd.Solved), Second, DateTimeOffset.UnixEpoch));
 
     private static bool IsTexts(JsonElement values) => values.EnumerateObject().All(value => value.Value.ValueKind == JsonValueKind.String);
 
