@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using WebEtcd.Cli;
 using WebEtcd.Shared.Values;
@@ -46,7 +47,14 @@ internal static class NodeOptionsParser
                 continue;
             }
 
-            SetOption(flag, options, text, value?.Place ?? "--" + flag.Name, errors, warnings);
+            string place = value?.Place ?? "--" + flag.Name;
+            if (flag.LoweredTo is { } max && Exceeds(text, max))
+            {
+                warnings.Add($"{place}: {text} is lowered to {max}, the largest value that WebEtcd supports.");
+                text = max.ToString(CultureInfo.InvariantCulture);
+            }
+
+            SetOption(flag, options, text, place, errors, warnings);
             effective.Add(new EffectiveOption(flag.Name, flag.IsSecret ? Flag.Mask : text, value?.Origin ?? OptionOrigin.Default, value?.Place ?? ""));
         }
 
@@ -99,6 +107,10 @@ internal static class NodeOptionsParser
             return [];
         }
     }
+
+    /// <summary>etcd's numbers are unsigned, so they may also exceed a <see cref="long"/>.</summary>
+    private static bool Exceeds(string text, long max) =>
+        FlagText.TryParseNumber(text, out long number) ? number > max : ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
     private static void SetOption(Flag flag, NodeOptions options, string text, string place, List<string> errors, List<string> warnings)
     {

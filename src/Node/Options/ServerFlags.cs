@@ -12,6 +12,8 @@ namespace WebEtcd.Node.Options;
 /// <summary>The flags of a node, with etcd's names and meanings. <see cref="FixedFlags"/> has etcd's flags that have no effect here.</summary>
 internal static class ServerFlags
 {
+    private const long MaxRequestBytes = int.MaxValue / 8;
+
     public const string DefaultClientUrl = "http://localhost:2379";
     public const string DefaultPeerUrl = "http://localhost:2380";
 
@@ -173,7 +175,7 @@ internal static class ServerFlags
         yield return new(
             Section, "max-request-bytes", "1572864",
             "Maximum size of a write request, in bytes.",
-            (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, int.MaxValue / 8));
+            (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, MaxRequestBytes)) { LoweredTo = MaxRequestBytes };
         yield return new(
             Section,
             "memory-limit",
@@ -555,6 +557,9 @@ internal sealed record Flag(string Section, string Name, string? Default, string
 
     /// <summary>Whether an empty value means the default, as in etcd.</summary>
     public bool EmptyIsDefault { get; init; }
+
+    /// <summary>A larger number is lowered to this one with a warning, because etcd accepts it.</summary>
+    public long? LoweredTo { get; init; }
 
     /// <summary>Returns warnings about an accepted value.</summary>
     public Func<string, IEnumerable<string>>? Warnings { get; init; }

@@ -10,6 +10,29 @@ public sealed class NodeOptionsParserTests
 {
     private static readonly Dictionary<string, string?> NoEnvironment = [];
 
+    [Theory]
+    [InlineData("268435455", false)]
+    [InlineData("268435456", true)]
+    [InlineData("1e9", true)]
+    [InlineData("18446744073709551615", true)]
+    public void A_request_size_above_the_range_is_lowered_with_a_warning(string size, bool isLowered)
+    {
+        NodeOptionsResult result = NodeOptionsParser.Parse([$"--max-request-bytes={size}"], NoEnvironment);
+
+        Assert.Equal(268435455, result.Options!.Limits.MaxRequestBytes);
+        Assert.Contains("max-request-bytes=268435455 (flag)", EffectiveText.ForLog(result.Options), StringComparison.Ordinal);
+        string[] warnings = [$"--max-request-bytes: {size} is lowered to 268435455, the largest value that WebEtcd supports."];
+        Assert.Equal(isLowered ? warnings : [], result.Warnings);
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("-1")]
+    [InlineData("1GiB")]
+    [InlineData("18446744073709551616")]
+    public void Other_wrong_request_sizes_are_refused(string size) =>
+        Assert.Single(NodeOptionsParser.Parse([$"--max-request-bytes={size}"], NoEnvironment).Errors);
+
     [Fact]
     public void The_defaults_are_those_of_etcd()
     {
