@@ -66,6 +66,31 @@ public sealed class RecipeTests : ClusterTest
         Assert.Equal($"1 reloads, 1102 names;{read}1 reloads, 1102 names;K1099=20 bytes;4 reloads, 1 names;", printed);
     }
 
+    [Fact]
+    public async Task A_failed_reload_is_repeated_after_a_pause_until_a_corrected_key_arrives()
+    {
+        string printed = await RunAsync(await StartOneAsync(), "mirror_folder", FolderScript + """
+            curl() { echo >> calls; command curl "${@/wait=30/wait=1}"; }
+            touch calls tries pauses
+            put app/A wrong
+            (
+              sleep() { [ "$1" != 5 ] || echo >> pauses; }
+              mirror_folder app app.env 'echo >> tries; grep -q right app.env && echo >> reloads'
+            ) > loop.log 2>&1 &
+            trap "kill $!" EXIT
+            lines tries 3
+            lines pauses 2
+            show
+
+            put app/A right
+            lines reloads 1
+            lines calls $(($(wc -l < calls) + 4))
+            show
+            """);
+
+        Assert.Equal("0 reloads, 1 names;1 reloads, 1 names;", printed);
+    }
+
     /// <param name="failure">Replaces the calls of one route.</param>
     [Theory]
     [InlineData("export", "echo HALF=1 > app.env.new; printf 3; return 18")]
