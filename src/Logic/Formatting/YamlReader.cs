@@ -164,7 +164,7 @@ internal sealed class YamlReader
     private bool HasOverlookedColon(Scalar plain)
     {
         // No mapping can begin in the line of its own name.
-        if (_bracketLine == 0 && _previous is Scalar name && name.End.Line == plain.End.Line)
+        if (_bracketLine == 0 && _previous is Scalar name && name.Start.Line == plain.End.Line)
         {
             return false;
         }

@@ -64,6 +64,8 @@ public sealed class ExportTests
     [InlineData("jobs:\n  a *:\n\n    b\n", 2)]
     [InlineData("jobs: x\n  a *: b\n", 1)]
     [InlineData("jobs:\n- a *.txt: b\n", 2)]
+    [InlineData("jobs:\n- |\n  x\n- a *: b\n", 4)]
+    [InlineData("jobs:\n-\n- a *: b\n", 3)]
     [InlineData("jobs: {a *: b}\n", 1)]
     [InlineData("jobs: {a: b, c:}\n", 1)]
     public void YAML_with_an_overlooked_colon_is_refused_by_the_import(string yaml, int line)
