@@ -10,6 +10,7 @@ using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
@@ -22,8 +23,8 @@ namespace WebEtcd.Dashboard;
 /// <summary>Registers the dashboard.</summary>
 public static class DashboardServices
 {
-    // etcd accepts requests of up to 1.5 MiB by default. A draft of that size must fit into a message, with escapes.
-    private const long MaximumMessageBytes = 4 << 20;
+    // The largest draft must fit into a message. Blazor sends the text of a field twice, and each character can take an escape.
+    private const long MaximumMessageBytes = (2 * 2 * ValueDraft.MaxTextBytes) + (64 << 10);
 
     /// <summary>
     /// Adds the dashboard's pages. The host provides <c>IKeyValueService</c>, <c>IKeyBrowserService</c>, <c>IChangeLogService</c>, <c>IQueueBrowserService</c>,

@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -76,7 +77,11 @@ internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Mask
 internal sealed class GuardedKeyValueService(IKeyValueService service, PageServices pages, Masks masks)
     : RestrictedService<IKeyValueService>(service, pages), IKeyValueService
 {
-    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => masks.Of(await Reading.RangeAsync(request, context));
+    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
+    {
+        RangeResponse answer = await Reading.RangeAsync(request, context);
+        return await Interpretation.RunAsync(() => masks.Of(answer), context.Cancellation);
+    }
 
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
     {

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Diffs;
 
@@ -22,6 +23,25 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
     /// <summary>JSON with more entries is not indented at all, because the spaces could take many times the memory of the entries.</summary>
     private const int MaxIndentedEntries = 100_000;
 
+    /// <summary>Why the values are not laid out; null if they are.</summary>
+    public string? PlainNote { get; private init; }
+
+    /// <summary>The values as they are stored. Secrets stay hidden.</summary>
+    /// <param name="allowsText">False for a few rows in hex, which fit into every budget.</param>
+    public static ComparedTexts Plain(ByteString? before, ByteString? after, PlainReason reason, bool allowsText)
+    {
+        if (IsSecret(before) || IsSecret(after))
+        {
+            string? Hidden(ByteString? value) => value is null ? null : HiddenValue.For([], value.Span);
+            return new ComparedTexts(Hidden(before), Hidden(after)) { PlainNote = $"{reason.Text}, and hidden because it is a Secret." };
+        }
+
+        bool isText = allowsText && (before is null || KeyText.IsText(before.Span)) && (after is null || KeyText.IsText(after.Span));
+        ValueBudget.Write(isText ? LongestOf(before, after) : 0);
+        ComparedTexts texts = isText ? new ComparedTexts(before?.ToStringUtf8(), after?.ToStringUtf8()) : InHex(before, after);
+        return texts with { PlainNote = reason.ShownAs(isText) };
+    }
+
     /// <param name="format">Null for the best format. If it would hide the difference, as JSON does with spaces, text or hex is used.</param>
     public static ComparedTexts Of(ByteString? before, ByteString? after, ValueFormat? format)
     {
@@ -29,7 +49,9 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
         if (IsSecret(before) || IsSecret(after))
         {
             ComparedTexts objects = In(ValueFormat.Kubernetes, before, after);
-            return objects.Old == objects.Now ? objects with { Note = "Only the encoding or the managed fields differ" } : objects;
+            return IsDamaged(before, objects.Old) || IsDamaged(after, objects.Now) ? Plain(before, after, PlainReason.Damaged, allowsText: false)
+                : objects.Old == objects.Now ? objects with { Note = "Only the encoding or the managed fields differ" }
+                : objects;
         }
 
         ValueFormat best = format ?? ValueText.SuggestForDiff((after ?? before ?? ByteString.Empty).Memory);
@@ -74,12 +96,15 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
 
     private static bool IsSecret(ByteString? value) => value is not null && KubernetesYaml.IsSecret(value.Memory);
 
+    private static bool IsDamaged(ByteString? secret, string? text) => IsSecret(secret) && HiddenValue.WithoutHashes(text!) == HiddenValue.Dots;
+
     private static bool IsBrokenJson(ByteString? value) =>
         value is { Length: <= MaxFullyIndentedBytes } && DraftCheck.Of(value.ToStringUtf8().TrimStart('\uFEFF'), ValueFormat.Json) is not null;
 
     private static ComparedTexts In(ValueFormat format, ByteString? before, ByteString? after)
     {
-        bool isLargeJson = format == ValueFormat.Json && Math.Max(before?.Length ?? 0, after?.Length ?? 0) > MaxFullyIndentedBytes;
+        ValueBudget.Write(LongestOf(before, after));
+        bool isLargeJson = format == ValueFormat.Json && LongestOf(before, after) > MaxFullyIndentedBytes;
         int levels = isLargeJson && Math.Max(EntriesOf(before), EntriesOf(after)) > MaxIndentedEntries ? 0 : MaxIndentedLevels;
         return new ComparedTexts(TextOf(before), TextOf(after));
 
@@ -88,6 +113,8 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
             : format == ValueFormat.Kubernetes && !KubernetesYaml.IsObject(value.Memory) ? ValueText.Of(value.Memory, ValueFormat.Text, int.MaxValue).Shown
             : ValueText.Of(value.Memory, format, int.MaxValue).Shown;
     }
+
+    private static int LongestOf(ByteString? before, ByteString? after) => Math.Max(before?.Length ?? 0, after?.Length ?? 0);
 
     /// <summary>Counts too many if strings contain commas or brackets.</summary>
     private static int EntriesOf(ByteString? json) => json is null ? 0 : json.Span.CountAny(",[]{}"u8);
@@ -103,7 +130,10 @@ internal sealed record ComparedTexts(string? Old, string? Now, string? Note = nu
                 reader.Skip();
             }
 
-            return JsonEscapes.Readable(JsonLayout.Expand(text, levels));
+            // A line break and its indentation follow each entry.
+            ValueBudget.Hold(4L * (text.Length + (value.Span.CountAny(",[]{}"u8) * ((2 * levels) + 1))));
+            string? expanded = JsonLayout.Expand(text, ValueBudget.MaxCharacters, levels);
+            return JsonEscapes.Readable(expanded ?? throw new OverBudgetException(PlainReason.TooLarge));
         }
         catch (JsonException)
         {

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Diffs;
 
@@ -10,6 +11,9 @@ internal delegate (ByteString? Before, ByteString? After) PairMask(byte[] key, B
 /// <summary>Hides the secrets of an old and a new value together. A change can remove the name that marks a secret, and leave the secret.</summary>
 internal static partial class HiddenPair
 {
+    /// <summary>A string without its characters, and its entry in a set.</summary>
+    private const int BytesPerWord = 56;
+
     /// <summary>Returns both values without their secrets. If one would show what the other hides, both are hidden as a whole.</summary>
     /// <param name="isReplacement">The new value is made from the old one, so it may contain a secret in an altered form.</param>
     /// <param name="hide">Returns a value without its secrets; by default <see cref="Secrets.Hide"/>.</param>
@@ -41,19 +45,28 @@ internal static partial class HiddenPair
             return false;
         }
 
-        return LargeComparisons.InTurn(value.Length + other.Length, () =>
-        {
-            HashSet<string> words = [.. WordsOf(other)];
-            words.ExceptWith(WordsOf(shown));
-            return words.Overlaps(WordsOf(value));
-        });
+        // A pair that could not be checked is hidden.
+        return Interpretation.Run(() => HasWordOnlyIn(value, other, shown), static _ => true);
     }
 
-    private static IEnumerable<string> WordsOf(ByteString value)
+    /// <summary>Whether two texts share a word that a third one lacks.</summary>
+    private static bool HasWordOnlyIn(ByteString value, ByteString other, ByteString shown)
     {
-        for (Match word = Word().Match(value.ToStringUtf8()); word.Success; word = word.NextMatch())
+        HashSet<string>.AlternateLookup<ReadOnlySpan<char>> words = new HashSet<string>().GetAlternateLookup<ReadOnlySpan<char>>();
+        ForEachWord(other, word => ValueBudget.Build(words.Add(word) ? BytesPerWord + (sizeof(char) * word.Length) : 0));
+        ForEachWord(shown, word => words.Remove(word));
+        bool isShared = false;
+        ForEachWord(value, word => isShared |= words.Contains(word));
+        return isShared;
+    }
+
+    private static void ForEachWord(ByteString value, Action<ReadOnlySpan<char>> use)
+    {
+        ValueBudget.Step(value.Length);
+        string text = value.ToStringUtf8();
+        foreach (ValueMatch word in Word().EnumerateMatches(text))
         {
-            yield return word.Value;
+            use(text.AsSpan(word.Index, word.Length));
         }
     }
 

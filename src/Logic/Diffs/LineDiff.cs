@@ -1,4 +1,5 @@
 using System.Text;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Diffs;
@@ -25,8 +26,9 @@ internal sealed class LineDiff
 
     /// <param name="before">Null for a key that did not exist.</param>
     /// <param name="after">Null for a key that was deleted.</param>
-    public static IReadOnlyList<DiffLine> Of(string? before, string? after) =>
-        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Of(TextLines.Of(before), TextLines.Of(after)));
+    public static IReadOnlyList<DiffLine> Of(string? before, string? after) => Interpretation.Run<IReadOnlyList<DiffLine>>(
+        () => Of(LineMatches.LinesOf(before), LineMatches.LinesOf(after)),
+        static reason => [new DiffLine(DiffKind.Skipped, reason.Text)]);
 
     private static List<DiffLine> Of(TextLines left, TextLines right)
     {
@@ -148,7 +150,7 @@ internal static class LineMerge
 {
     /// <summary>Returns the merged text; null if both sides changed the same lines differently, or if the texts differ too much to compare.</summary>
     public static string? Of(string before, string mine, string theirs) =>
-        LargeComparisons.InTurn(before.Length + mine.Length + theirs.Length, () => Of(TextLines.Of(before), TextLines.Of(mine), TextLines.Of(theirs)));
+        Interpretation.Run(() => Of(LineMatches.LinesOf(before), LineMatches.LinesOf(mine), LineMatches.LinesOf(theirs)), static _ => null);
 
     private static string? Of(TextLines old, TextLines left, TextLines right)
     {

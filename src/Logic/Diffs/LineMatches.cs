@@ -1,3 +1,5 @@
+using WebEtcd.Logic.Values;
+
 namespace WebEtcd.Logic.Diffs;
 
 /// <summary>
@@ -25,6 +27,13 @@ internal static class LineMatches
         return matches;
     }
 
+    /// <summary>Splits a text for a comparison, which copies its lines and has two numbers for each.</summary>
+    public static TextLines LinesOf(string? text)
+    {
+        ValueBudget.Hold(4L * (text?.Length ?? 0));
+        return TextLines.Of(text);
+    }
+
     /// <summary>Removes the equal lines at the start and at the end.</summary>
     public static (TextLines Left, TextLines Right) WithoutCommonEnds(TextLines left, TextLines right)
     {
@@ -48,8 +57,11 @@ internal static class LineMatches
         // rounds[edits][removals] is the number of left lines that are passed with that many edits, of which that many are removals.
         List<int[]> rounds = [];
         long comparisons = 0;
+        long counted = 0;
         for (int edits = 0; edits <= MaxEdits && comparisons <= MaxComparisons; edits++)
         {
+            ValueBudget.Step(edits + comparisons - counted);
+            counted = comparisons;
             rounds.Add(new int[edits + 1]);
             for (int removals = edits; removals >= 0; removals--)
             {

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Search;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Diffs;
 
@@ -17,15 +18,26 @@ internal sealed record ValueChanges(IReadOnlyList<DiffBrief> Lines, int Repeats 
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key is deleted.</param>
     /// <returns>Null if both values are equal.</returns>
-    public static ValueChanges? Of(ByteString? before, ByteString? after) =>
-        Equals(before, after) ? null : LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after));
+    public static ValueChanges? Of(ByteString? before, ByteString? after) => Equals(before, after)
+        ? null
+        : Comparison.Run(
+            before,
+            after,
+            () => ComparedTexts.ForBrief(before, after),
+            texts => Compare(before, after, texts),
+            static note => new ValueChanges([DiffBrief.OfNote(note)], HasOthers: true));
 
-    private static ValueChanges Compare(ByteString? before, ByteString? after)
+    private static ValueChanges Compare(ByteString? before, ByteString? after, ComparedTexts texts)
     {
-        var texts = ComparedTexts.ForBrief(before, after);
         if (texts is not { Old: { } old, Now: { } now } || old == now)
         {
-            return new ValueChanges([DiffBrief.Of(before, after)!]);
+            return new ValueChanges([DiffBrief.Of(before, after, texts)]);
+        }
+
+        // The search for all places may be what has exceeded the budget.
+        if (texts.PlainNote is not null)
+        {
+            return new ValueChanges([DiffBrief.Of(before, after, texts)], HasOthers: true);
         }
 
         // A change of other words than before always gets a line. Repeats take the lines that are left.
@@ -83,6 +95,7 @@ internal sealed record ValueChanges(IReadOnlyList<DiffBrief> Lines, int Repeats 
     /// <summary>Compares two lines word by word.</summary>
     private static List<Place> WordsOf(string oldLine, string newLine)
     {
+        ValueBudget.Step(oldLine.Length + newLine.Length);
         string before = ShownText.Of(oldLine.Trim());
         string after = ShownText.Of(newLine.Trim());
         List<int> left = BoundsOf(before);

@@ -12,20 +12,14 @@ internal sealed record ValueDiff(IReadOnlyList<DiffLine> Lines)
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key was deleted.</param>
     /// <param name="format">The format that the user has chosen; null for the best one.</param>
-    public static ValueDiff Of(ByteString? before, ByteString? after, ValueFormat? format = null) =>
-        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after, format));
+    public static ValueDiff Of(ByteString? before, ByteString? after, ValueFormat? format = null) => Equals(before, after)
+        ? new ValueDiff([])
+        : Comparison.Run(before, after, () => ComparedTexts.Of(before, after, format), Compare, static note => new ValueDiff([.. Notes(note)]));
 
-    private static ValueDiff Compare(ByteString? before, ByteString? after, ValueFormat? format)
-    {
-        if (Equals(before, after))
-        {
-            return new ValueDiff([]);
-        }
+    private static ValueDiff Compare(ComparedTexts texts) => new([.. LineDiff.Of(texts.Old, texts.Now), .. Notes(texts.Note, texts.PlainNote)]);
 
-        var texts = ComparedTexts.Of(before, after, format);
-        IReadOnlyList<DiffLine> lines = LineDiff.Of(texts.Old, texts.Now);
-        return new ValueDiff(texts.Note is { } note ? [.. lines, new DiffLine(DiffKind.Skipped, note)] : lines);
-    }
+    private static IEnumerable<DiffLine> Notes(params string?[] notes) =>
+        notes.OfType<string>().Select(static note => new DiffLine(DiffKind.Skipped, note));
 }
 
 /// <summary>The first difference of two values, in one line.</summary>
@@ -40,27 +34,30 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
     private const int ContextCharacters = 20;
     private const string EmptyLine = "(empty line)";
 
+    /// <summary>Why the values are compared as they are stored; null if they are laid out.</summary>
+    public string? PlainNote { get; init; }
+
     /// <summary>Whether the end of a line is left out.</summary>
     internal bool IsCut => Before?.EndsWith('…') == true || After?.EndsWith('…') == true;
 
     /// <param name="before">The old value; null if the key did not exist.</param>
     /// <param name="after">The new value; null if the key was deleted.</param>
     /// <returns>The first difference; null if both values are equal.</returns>
-    internal static DiffBrief? Of(ByteString? before, ByteString? after) =>
-        LargeComparisons.InTurn((before?.Length ?? 0) + (after?.Length ?? 0), () => Compare(before, after));
+    internal static DiffBrief? Of(ByteString? before, ByteString? after) => Equals(before, after)
+        ? null
+        : Comparison.Run(before, after, () => ComparedTexts.ForBrief(before, after), texts => Of(before, after, texts), OfNote);
 
-    private static DiffBrief? Compare(ByteString? before, ByteString? after)
+    internal static DiffBrief OfNote(string note) => new(null, note, HasMore: false);
+
+    internal static DiffBrief Of(ByteString? before, ByteString? after, ComparedTexts texts) =>
+        Compare(before, after, texts) with { PlainNote = texts.PlainNote };
+
+    private static DiffBrief Compare(ByteString? before, ByteString? after, ComparedTexts texts)
     {
-        if (Equals(before, after))
-        {
-            return null;
-        }
-
-        var texts = ComparedTexts.ForBrief(before, after);
         if (texts is not { Old: { } old, Now: { } now })
         {
             // Joins the lines, since the first line can be just a bracket.
-            string text = KubernetesYaml.Of((before ?? after)!.Memory)?.Title
+            string text = (texts.PlainNote is null ? KubernetesYaml.Of((before ?? after)!.Memory)?.Title : null)
                 ?? string.Join(' ', (texts.Old ?? texts.Now)!.Split('\n', MaxCharacters + 2).Take(MaxCharacters + 1).Select(line => line.Trim()));
             string? excerpt = Excerpt(ShownText.Of(text), 0);
             return before is null ? new DiffBrief(null, excerpt, HasMore: false) : new DiffBrief(excerpt, null, HasMore: false);

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -29,7 +30,7 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
         bool hasOldValue = change.Kind != ChangeKind.Created && !IsOldValueCompacted(change, compacted);
         KeyValue? old = hasOldValue ? await ReadVersionAsync(change.Key, revision - 1, call) : null;
         ByteString? value = change.Kind == ChangeKind.Deleted ? null : await ReadAsync(change.Key, Math.Max(revision, compacted), call);
-        (ByteString? before, ByteString? after) = Hide(change.Key, old?.Value, value);
+        (ByteString? before, ByteString? after) = await HideAsync(change.Key, old?.Value, value, call);
 
         // The stored values are compared, because different values can look alike once their secrets are hidden.
         bool isSame = old is not null && old.Value.Equals(value) && !IsMasked(change);
@@ -42,7 +43,7 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
     {
         ByteString? before = earlier > 0 ? await ReadAsync(key, earlier, call) : null;
         ByteString? after = later > 0 ? await ReadAsync(key, later, call) : null;
-        return Hide(key, before, after);
+        return await HideAsync(key, before, after, call);
     }
 
     /// <summary>Reads the first difference between two revisions of each key.</summary>
@@ -62,14 +63,15 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
 
             (ByteString? before, ByteString? after) = await ReadPairAsync(key, earlier, later, call);
             bytesRead += (before?.Length ?? 0) + (after?.Length ?? 0);
-            briefs.Add(DiffBrief.Of(before, after));
+            briefs.Add(await Interpretation.RunAsync(() => DiffBrief.Of(before, after), call.Cancellation));
         }
 
         return briefs;
     }
 
-    private (ByteString? Before, ByteString? After) Hide(ReadOnlyMemory<byte> key, ByteString? before, ByteString? after) =>
-        hide?.Invoke(key.ToArray(), before, after) ?? (before, after);
+    private ValueTask<(ByteString? Before, ByteString? After)> HideAsync(
+        ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call) =>
+        Interpretation.RunAsync(() => hide?.Invoke(key.ToArray(), before, after) ?? (before, after), call.Cancellation);
 
     private async Task<KeyValue?> ReadVersionAsync(ReadOnlyMemory<byte> key, long revision, CallContext call)
     {

@@ -114,7 +114,9 @@ internal static class JsonKeys
             }
         }
 
+#pragma warning disable RS0030 // An imported file has limits of its own, which were just checked.
         return JsonDocument.Parse(json, ReadOptions);
+#pragma warning restore RS0030
     }
 
     private static void AddEntries(KeyFile file, byte[] folder, JsonElement element)

@@ -1,32 +1,40 @@
 using System.Text;
 using System.Text.Json;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
 /// <summary>Checks the syntax of a text while it is edited.</summary>
 internal static class DraftCheck
 {
-    private static readonly JsonDocumentOptions Strict = new() { MaxDepth = CommentedJson.MaxDepth };
-    private static readonly JsonDocumentOptions Lenient =
-        Strict with { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+    private static readonly JsonReaderOptions Strict = new() { MaxDepth = CommentedJson.MaxDepth };
+    private static readonly JsonReaderOptions Lenient = Strict with { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
 
     /// <summary>Returns the first syntax error; null for valid text, and for formats without a check.</summary>
     /// <param name="isLenient">Allows what only some readers accept: comments and trailing commas in JSON, repeated names in YAML.</param>
-    public static TextProblem? Of(string text, ValueFormat format, bool isLenient = false) => format switch
-    {
-        ValueFormat.Toml => TomlText.Check(text),
-        ValueFormat.Pem => PemText.Check(text),
-        ValueFormat.Json => CheckJson(text, isLenient ? Lenient : Strict),
-        ValueFormat.Xml => XmlText.Check(text),
-        ValueFormat.Yaml => YamlReader.Check(text, allowsRepeats: isLenient),
-        _ => null,
-    };
+    /// <remarks>No check counts against the budget, so the result is exact. A check that throws is an error.</remarks>
+    public static TextProblem? Of(string text, ValueFormat format, bool isLenient = false) => Interpretation.Run(
+        () => format switch
+        {
+            ValueFormat.Toml => TomlText.Check(text),
+            ValueFormat.Pem => PemText.Check(text),
+            ValueFormat.Json => CheckJson(text, isLenient ? Lenient : Strict),
+            ValueFormat.Xml => XmlText.Check(text),
+            ValueFormat.Yaml => YamlReader.Check(text, allowsRepeats: isLenient),
+            _ => null,
+        },
+        static _ => new TextProblem(1, "The syntax could not be checked."));
 
-    private static TextProblem? CheckJson(string text, JsonDocumentOptions options)
+    private static TextProblem? CheckJson(string text, JsonReaderOptions options)
     {
         try
         {
-            using var document = JsonDocument.Parse(Encoding.UTF8.GetBytes(text), options);
+            Utf8JsonReader reader = new(Encoding.UTF8.GetBytes(text), options);
+            while (reader.Read())
+            {
+                // Reading to the end checks the syntax.
+            }
+
             return null;
         }
         catch (JsonException e)

@@ -9,20 +9,24 @@ internal static partial class HiddenValue
 {
     public const string Dots = "••••••";
 
-    public const string Explanation = "This looks like a secret. Open the key, or switch on “Show secrets”.";
+    public const string Explanation = "This looks like a secret, or could not be checked for one. Open the key, or switch on “Show secrets”.";
 
     private const int HashBytes = 4;
+    private const int MaxKeyBytes = 256;
 
     // Changes with each start and is never stored, so a secret cannot be guessed from its hash.
     private static readonly byte[] HashKey = RandomNumberGenerator.GetBytes(32);
 
     private static ReadOnlySpan<byte> DotBytes => "••••••"u8;
 
+    /// <summary>Returns a short stand-in for a key, which gives the same placeholders as the key.</summary>
+    public static ReadOnlySpan<byte> Digest(ReadOnlySpan<byte> key) => key.Length > MaxKeyBytes ? SHA256.HashData(key) : key;
+
     /// <param name="key">Part of the hash, so that the placeholders of two keys do not reveal that their secrets are equal.</param>
     public static string For(ReadOnlySpan<byte> key, ReadOnlySpan<byte> secret)
     {
         using var hash = IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, HashKey);
-        hash.AppendData(key);
+        hash.AppendData(Digest(key));
         hash.AppendData(secret);
         return Dots + Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, HashBytes));
     }

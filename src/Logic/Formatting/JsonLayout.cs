@@ -5,14 +5,14 @@ namespace WebEtcd.Logic.Formatting;
 /// <summary>Changes only the white space between JSON tokens, so numbers keep their digits and strings their escapes. The text must be valid JSON.</summary>
 internal static class JsonLayout
 {
-    /// <summary>Puts each entry on a line of its own.</summary>
+    /// <summary>Puts each entry on a line of its own. Returns null if the text would be too long.</summary>
     /// <param name="maxLevel">Deeper entries are not indented further.</param>
-    public static string Expand(string json, int maxLevel = int.MaxValue)
+    public static string? Expand(string json, int maxCharacters, int maxLevel = int.MaxValue)
     {
-        StringBuilder text = new(json.Length * 2);
+        StringBuilder text = new();
         int level = 0;
         string compact = Compact(json);
-        for (int i = 0; i < compact.Length; i++)
+        for (int i = 0; i < compact.Length && text.Length <= maxCharacters; i++)
         {
             char character = compact[i];
             bool isEmpty = i + 1 < compact.Length && character is '{' or '[' && compact[i + 1] is '}' or ']';
@@ -44,7 +44,7 @@ internal static class JsonLayout
             }
         }
 
-        return text.ToString();
+        return text.Length <= maxCharacters ? text.ToString() : null;
     }
 
     /// <summary>Puts everything on one line.</summary>

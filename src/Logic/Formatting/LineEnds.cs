@@ -1,4 +1,5 @@
 using System.Text;
+using WebEtcd.Logic.Diffs;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -9,20 +10,24 @@ internal static class LineEnds
     /// <param name="edited">The new text, with LF line ends.</param>
     public static string Restore(string original, string edited)
     {
-        List<(string Text, string End)> old = LinesOf(original);
-        string[] lines = edited.Split('\n');
-        string usualEnd = old.Count == 1 ? "\n" : old.SkipLast(1).CountBy(line => line.End).MaxBy(count => count.Value).Key;
-        int shorter = Math.Min(old.Count, lines.Length);
-        int head = Enumerable.Range(0, shorter).TakeWhile(i => old[i].Text == lines[i]).Count();
-        int tail = Enumerable.Range(1, shorter - head).TakeWhile(i => old[^i].Text == lines[^i]).Count();
-        var endsByText = old[head..^tail].DistinctBy(line => line.Text).ToDictionary(StringComparer.Ordinal);
+        var old = TextLines.Of(ToLineFeeds(original));
+        var lines = TextLines.Of(edited);
+        string[] oldEnds = EndsOf(original, old.Count);
+        KeyValuePair<string, int>[] counts = [.. oldEnds.SkipLast(1).CountBy(end => end)];
+        string usualEnd = counts.Length == 0 ? "\n" : counts.MaxBy(count => count.Value).Key;
+        (TextLines removed, TextLines added) = LineMatches.WithoutCommonEnds(old, lines);
+        Dictionary<string, string> endsByText = new(StringComparer.Ordinal);
+        for (int i = 0; i < removed.Count && counts.Length > 1; i++)
+        {
+            endsByText.TryAdd(removed[i].ToString(), oldEnds[removed.Offset + i]);
+        }
 
         StringBuilder text = new(edited.Length);
-        for (int i = 0; i < lines.Length - 1; i++)
+        for (int i = 0; i < lines.Count - 1; i++)
         {
-            string? end = i < head || old.Count == lines.Length ? old[i].End
-                : i >= lines.Length - tail ? old[^(lines.Length - i)].End
-                : endsByText.GetValueOrDefault(lines[i]);
+            string? end = i < added.Offset || old.Count == lines.Count ? oldEnds[i]
+                : i >= added.Offset + added.Count ? oldEnds[^(lines.Count - i)]
+                : endsByText.GetValueOrDefault(lines[i].ToString());
             end = string.IsNullOrEmpty(end) ? usualEnd : end;
 
             // A CR and the LF of an empty line would become one line end.
@@ -36,17 +41,17 @@ internal static class LineEnds
     public static string ToLineFeeds(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
 
     /// <summary>The last line has an empty end.</summary>
-    private static List<(string Text, string End)> LinesOf(ReadOnlySpan<char> text)
+    private static string[] EndsOf(ReadOnlySpan<char> text, int lines)
     {
-        List<(string Text, string End)> lines = [];
-        for (int length = text.IndexOfAny('\r', '\n'); length >= 0; length = text.IndexOfAny('\r', '\n'))
+        string[] ends = new string[lines];
+        for (int i = 0; i < lines - 1; i++)
         {
-            string end = text[length..] switch { ['\r', '\n', ..] => "\r\n", ['\r', ..] => "\r", _ => "\n" };
-            lines.Add((text[..length].ToString(), end));
-            text = text[(length + end.Length)..];
+            text = text[text.IndexOfAny('\r', '\n')..];
+            ends[i] = text switch { ['\r', '\n', ..] => "\r\n", ['\r', ..] => "\r", _ => "\n" };
+            text = text[ends[i].Length..];
         }
 
-        lines.Add((text.ToString(), ""));
-        return lines;
+        ends[^1] = "";
+        return ends;
     }
 }

@@ -12,6 +12,7 @@ internal static class PemText
 {
     // Maximum number of described blocks: enough for certificate chains. Bundles of authorities have more than a hundred blocks.
     private const int MaxBlocks = 32;
+    private const string Begin = "-----BEGIN ";
 
     /// <summary>Whether the value begins with a PEM block, after white space.</summary>
     public static bool IsPem(ReadOnlySpan<byte> value) => value.TrimStart(" \r\n\t"u8).StartsWith("-----BEGIN "u8);
@@ -20,12 +21,15 @@ internal static class PemText
     public static string? Describe(string text)
     {
         StringBuilder facts = new();
-        ReadOnlySpan<char> remainingText = text;
         int blocks = 0;
-        while (blocks < MaxBlocks && PemEncoding.TryFind(remainingText, out PemFields fields))
+        foreach (Range range in Blocks(text).TakeWhile(_ => blocks < MaxBlocks))
         {
-            facts.Append(blocks++ > 0 ? "\n" : "").Append(DescribeBlock(remainingText[fields.Label].ToString(), remainingText[fields.Base64Data]));
-            remainingText = remainingText[fields.Location.End..];
+            // The character before a block decides whether it is one.
+            ReadOnlySpan<char> block = text.AsSpan(Math.Max(0, range.Start.Value - 1)..range.End);
+            if (PemEncoding.TryFind(block, out PemFields fields))
+            {
+                facts.Append(blocks++ > 0 ? "\n" : "").Append(DescribeBlock(block[fields.Label].ToString(), block[fields.Base64Data]));
+            }
         }
 
         return blocks == 0 ? null : facts.ToString().TrimEnd('\n');
@@ -34,27 +38,33 @@ internal static class PemText
     /// <summary>Returns the first block that is incomplete or damaged; null if there are blocks, and all can be decoded.</summary>
     public static TextProblem? Check(string text)
     {
-        const string Begin = "-----BEGIN ";
-        int start = text.IndexOf(Begin, StringComparison.Ordinal);
-        if (start < 0)
+        if (!text.Contains(Begin, StringComparison.Ordinal))
         {
             return new TextProblem(1, "There is no line that starts with -----BEGIN.");
         }
 
-        while (start >= 0)
+        foreach (Range range in Blocks(text))
         {
-            int next = text.IndexOf(Begin, start + Begin.Length, StringComparison.Ordinal);
-            ReadOnlySpan<char> block = text.AsSpan(start, (next < 0 ? text.Length : next) - start);
+            ReadOnlySpan<char> block = text.AsSpan(range);
             if (!PemEncoding.TryFind(block, out PemFields fields)
                 || (block[fields.Label] is PemLabels.Certificate && !IsCertificate(Convert.FromBase64String(block[fields.Base64Data].ToString()))))
             {
-                return new TextProblem(text.AsSpan(0, start).Count('\n') + 1, "The block that starts here is incomplete or damaged.");
+                return new TextProblem(text.AsSpan(..range.Start).Count('\n') + 1, "The block that starts here is incomplete or damaged.");
             }
-
-            start = next;
         }
 
         return null;
+    }
+
+    // The library would search the whole rest of the text for the end of each unfinished block.
+    private static IEnumerable<Range> Blocks(string text)
+    {
+        for (int start = text.IndexOf(Begin, StringComparison.Ordinal); start >= 0;)
+        {
+            int next = text.IndexOf(Begin, start + Begin.Length, StringComparison.Ordinal);
+            yield return start..(next < 0 ? text.Length : next);
+            start = next;
+        }
     }
 
     // Loading a certificate is too slow for a bundle that is checked with each change.

@@ -9,11 +9,12 @@ internal static class RowValue
     private const int MaxLineCharacters = 120;
 
     /// <summary>Returns the title and the first fields of a Kubernetes object; null for any other value.</summary>
+    /// <remarks>A Secret that cannot be laid out becomes dots, because callers show other values plainly.</remarks>
     public static string? OfObject(ReadOnlyMemory<byte> value)
     {
         if (KubernetesYaml.Of(value, secrets: SecretDisplay.Compared) is not { } yaml)
         {
-            return null;
+            return KubernetesYaml.IsSecret(value) ? HiddenValue.Dots : null;
         }
 
         string[] body = [.. yaml.BodyLines().Take(MaxObjectLines + 1).Select(Shorten)];
@@ -21,15 +22,5 @@ internal static class RowValue
         return body.Length > MaxObjectLines ? text + " …" : text;
     }
 
-    private static string Shorten(string line)
-    {
-        string shown = ShownText.Of(line);
-        if (shown.Length <= MaxLineCharacters)
-        {
-            return shown;
-        }
-
-        int end = char.IsLowSurrogate(shown[MaxLineCharacters]) ? MaxLineCharacters - 1 : MaxLineCharacters;
-        return shown[..end] + "…";
-    }
+    private static string Shorten(string line) => ShownText.Start(ShownText.Of(line), MaxLineCharacters);
 }

@@ -3,7 +3,9 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Google.Protobuf;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Formatting;
@@ -80,9 +82,7 @@ internal static partial class Secrets
         ],
         StringComparison.OrdinalIgnoreCase);
 
-    private static readonly JsonDocumentOptions JsonOptions = new() { MaxDepth = KubernetesObject.MaxLevels };
-
-    /// <summary>Returns the value with placeholders for its secrets; null if it has none. Never throws: the node calls it while it reads.</summary>
+    /// <summary>Returns the value with placeholders for its secrets; null if it has none. A value that cannot be checked is hidden whole.</summary>
     public static byte[]? Hide(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (value.IsEmpty)
@@ -90,26 +90,14 @@ internal static partial class Secrets
             return null;
         }
 
-        bool isEnvelope = KubernetesEnvelope.IsEnvelope(value);
-        if (!isEnvelope && HasSecretName(key))
+        if (!KubernetesEnvelope.IsEnvelope(value) && HasSecretName(key))
         {
             return Whole(key, value);
         }
 
-        if (!IsUtf16(value) && !HasHint(value))
-        {
-            return null;
-        }
-
-        try
-        {
-            return isEnvelope ? HideInEnvelope(key, value) : HideInText(key, value);
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // The value is damaged, so its secret fields cannot be found.
-            return Whole(key, value);
-        }
+        return IsUtf16(value) || HasHint(value)
+            ? Interpretation.Run(new Stored(key, value), HideParts, static (stored, _) => Whole(stored.Key, stored.Value))
+            : null;
     }
 
     /// <summary>Returns what a list may show of the first bytes of a value: a placeholder if they contain a secret.</summary>
@@ -130,6 +118,7 @@ internal static partial class Secrets
     /// <summary>Whether a part of a text contains a secret, or has a word that could name one.</summary>
     public static bool IsMentionedIn(string text)
     {
+        ValueBudget.Step(1 + text.Length);
         if (!text.AsSpan().ContainsAny(Hints))
         {
             return false;
@@ -179,7 +168,7 @@ internal static partial class Secrets
     }
 
     /// <param name="isFolder">The name belongs to a folder, or to an object of JSON.</param>
-    private static bool IsSecretName(ReadOnlySpan<char> name, bool isFolder = false) =>
+    public static bool IsSecretName(ReadOnlySpan<char> name, bool isFolder = false) =>
         SecretWord().IsMatch(name) && !EndsAsDescription().IsMatch(name) && !(isFolder && EndsAsProgram().IsMatch(name));
 
     private static bool HasHint(ReadOnlySpan<byte> value)
@@ -207,6 +196,21 @@ internal static partial class Secrets
     private static bool IsUtf16(ReadOnlySpan<byte> value) =>
         value is [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [> 0, 0, > 0, 0, ..] or [0, > 0, 0, > 0, ..];
 
+    private static byte[]? HideParts(Stored stored)
+    {
+        // Each placeholder hashes the key, and a value can have thousands of them.
+        ReadOnlySpan<byte> key = HiddenValue.Digest(stored.Key);
+        try
+        {
+            return KubernetesEnvelope.IsEnvelope(stored.Value) ? HideInEnvelope(key, stored.Value) : HideInText(key, stored.Value);
+        }
+        catch (Exception error) when (error is InvalidDataException or InvalidProtocolBufferException)
+        {
+            // The value is damaged, so its secret fields cannot be found.
+            return Whole(key, stored.Value);
+        }
+    }
+
     private static byte[]? HideInEnvelope(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (KubernetesEnvelope.Open(value.ToArray()) is not { } envelope)
@@ -215,21 +219,33 @@ internal static partial class Secrets
         }
 
         KubernetesObject stored = new(envelope);
-        bool hasSecrets = HideInDocument(key, stored.Content, isKubernetes: true) || !stored.IsKnown;
-        return hasSecrets ? (envelope with { ContentType = KubernetesEnvelope.Json, Raw = JsonText.Of(stored.Content) }).ToBytes() : null;
+        byte[]? hidden = HideInObject(key, stored.Content, isKubernetes: true) ?? (stored.IsKnown ? null : JsonText.Of(stored.Content));
+        return hidden is null ? null : (envelope with { ContentType = KubernetesEnvelope.Json, Raw = hidden }).ToBytes();
     }
 
     private static byte[]? HideInText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (ParseJson(value) is not { } document)
+        using JsonDocument? document = value.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? ValueTrees.Document(value.ToArray()) : null;
+        if (document is not { RootElement: var root })
         {
+            ValueBudget.Step(value.Length);
             return HasSecretContent(value, isCut: false) ? HideLines(key, value) : null;
         }
 
-        bool isKubernetes = document is JsonObject fields && fields.ContainsKey("apiVersion") && fields.ContainsKey("metadata");
-        return HideInDocument(key, document, isKubernetes)
-            ? Encoding.UTF8.GetBytes(JsonEscapes.Readable(Encoding.UTF8.GetString(JsonText.Of(document))))
-            : null;
+        bool isKubernetes = root.ValueKind == JsonValueKind.Object && root.TryGetProperty("apiVersion"u8, out _)
+            && root.TryGetProperty("metadata"u8, out _);
+        bool isSecret = SecretMask.Covers(SecretFields.TextOf(root, "apiVersion"u8), SecretFields.TextOf(root, "kind"u8));
+        byte[]? hidden = isSecret
+            ? HideInObject(key, KubernetesObject.ParseJson(value), isKubernetes)
+            : SecretFields.Hide(key, root, isKubernetes, isMaskedSecret: false);
+        return hidden is null ? null : Encoding.UTF8.GetBytes(JsonEscapes.Readable(Encoding.UTF8.GetString(hidden)));
+    }
+
+    private static byte[]? HideInObject(ReadOnlySpan<byte> key, JsonObject content, bool isKubernetes)
+    {
+        bool isSecret = SecretMask.Apply(content, SecretDisplay.Compared);
+        using JsonDocument document = KubernetesObject.ToDocument(content);
+        return SecretFields.Hide(key, document.RootElement, isKubernetes, isSecret);
     }
 
     private static byte[] HideLines(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -243,95 +259,6 @@ internal static partial class Secrets
         string text = Encoding.UTF8.GetString(value);
         return !Manifest().IsMatch(text) && SecretLines.Hide(key, text) is { } shown ? Encoding.UTF8.GetBytes(shown) : Whole(key, value);
     }
-
-    private static JsonNode? ParseJson(ReadOnlySpan<byte> value)
-    {
-        try
-        {
-            return value.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? JsonNode.Parse(value, documentOptions: JsonOptions) : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
-    private static bool HideInDocument(ReadOnlySpan<byte> key, JsonNode document, bool isKubernetes)
-    {
-        bool isSecretObject = document is JsonObject fields && SecretMask.Covers(TextOf(fields["apiVersion"]), TextOf(fields["kind"]));
-        if (isSecretObject)
-        {
-            SecretMask.Apply(document.AsObject(), SecretDisplay.Compared);
-        }
-
-        // Deployment tools keep copies of a Secret in annotations of their own.
-        List<JsonValue> secrets = [];
-        Collect(isSecretObject ? document["metadata"] : document, isSecret: false, isKubernetes, secrets);
-        foreach (JsonValue secret in secrets)
-        {
-            JsonNode placeholder = HiddenValue.For(key, JsonText.Of(secret));
-            if (secret.Parent is JsonArray list)
-            {
-                list[secret.GetElementIndex()] = placeholder;
-            }
-            else
-            {
-                secret.Parent![secret.GetPropertyName()] = placeholder;
-            }
-        }
-
-        return isSecretObject || secrets.Count > 0;
-    }
-
-    /// <param name="isSecret">The name of the node, or of a node around it, marks it as a secret.</param>
-    /// <param name="isKubernetes">Objects named "secret" or "serviceAccountToken" are references there, and contain no secrets.</param>
-    private static void Collect(JsonNode? node, bool isSecret, bool isKubernetes, List<JsonValue> secrets)
-    {
-        switch (node)
-        {
-            case JsonObject fields:
-                bool isInherited = isSecret && !isKubernetes;
-                bool isSecretVariable = fields.Any(NamesSecret);
-                bool isSecretInList = TextOf(fields["kind"]) == "Secret";
-                foreach ((string name, JsonNode? field) in fields)
-                {
-                    if (isSecretInList && name is "data" or "stringData")
-                    {
-                        Collect(field, isSecret: true, isKubernetes: false, secrets);
-                        continue;
-                    }
-
-                    bool isSecretField = isInherited
-                        || IsSecretName(name, isFolder: field is JsonObject)
-                        || (isSecretVariable && name is ("value" or "Value"));
-                    Collect(field, isSecretField, isKubernetes, secrets);
-                }
-
-                break;
-            case JsonArray items:
-                for (int i = 0; i < items.Count; i++)
-                {
-                    bool followsSecretFlag = i > 0 && IsSecretFlag(TextOf(items[i - 1]));
-                    Collect(items[i], isSecret || followsSecretFlag, isKubernetes, secrets);
-                }
-
-                break;
-            case JsonValue value when value.GetValueKind() is JsonValueKind.String or JsonValueKind.Number:
-                if (isSecret || SecretContent().IsMatch(TextOf(value)))
-                {
-                    secrets.Add(value);
-                }
-
-                break;
-        }
-    }
-
-    private static bool NamesSecret(KeyValuePair<string, JsonNode?> field) =>
-        field.Key is "name" or "Name" or "key" or "Key" && IsSecretName(TextOf(field.Value));
-
-    private static bool IsSecretFlag(string argument) => argument.StartsWith('-') && !argument.Contains('=') && IsSecretName(argument);
-
-    private static string TextOf(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
 
     // Docker keeps its logins in "auths".
     [GeneratedRegex(Words + "|^(authorization|auths)$", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
@@ -371,4 +298,11 @@ internal static partial class Secrets
     // The password of a URL without its end, or a manifest whose kind follows its data, as kubectl prints a Secret.
     [GeneratedRegex(@"://[^/\s:@]{0,256}:[^/\s@""]{1,256}$|apiVersion""?: ?""?v1""?,?\s{0,16}""?data""?:")]
     private static partial Regex CutSecret();
+
+    private readonly ref struct Stored(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        public ReadOnlySpan<byte> Key { get; } = key;
+
+        public ReadOnlySpan<byte> Value { get; } = value;
+    }
 }

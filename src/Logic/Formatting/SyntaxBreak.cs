@@ -1,4 +1,5 @@
 using System.Text;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -10,6 +11,13 @@ internal static class SyntaxBreak
     public static ValueFormat? Of(string before, string after)
     {
         ValueFormat format = ValueText.Suggest(Encoding.UTF8.GetBytes(before));
+
+        // Nothing is known after a check that throws, so the change counts as breaking.
+        return Interpretation.Run(() => Find(before, after, format), _ => format);
+    }
+
+    private static ValueFormat? Find(string before, string after, ValueFormat format)
+    {
         bool IsValid(string text, bool isLenient) => DraftCheck.Of(text.TrimStart('\uFEFF'), format, isLenient) is null;
         if (IsValid(after, isLenient: false))
         {

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using Tomlyn;
-using Tomlyn.Parsing;
 using Tomlyn.Syntax;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -52,20 +52,25 @@ internal static partial class TomlText
         {
             DiagnosticMessage? error = text.Length > 2 * MaxBytes
                 ? null
-                : SyntaxParser.Parse(text).Diagnostics.FirstOrDefault(message => message.Kind == DiagnosticMessageKind.Error);
+                : ValueTrees.Toml(text).Diagnostics.FirstOrDefault(message => message.Kind == DiagnosticMessageKind.Error);
             return error is null ? null : new TextProblem(error.Span.Start.Line + 1, error.Message);
         }
         catch (TomlException error)
         {
             return new TextProblem(1, error.Message);
         }
+        catch (ArgumentOutOfRangeException)
+        {
+            // The parser reads beyond the text if that ends within an escape.
+            return new TextProblem(text.AsSpan().Count('\n') + 1, "The text ends within an escape. Write \\\\ for a backslash.");
+        }
     }
 
     [GeneratedRegex(
-        @"^\[{1,2}(?>([\w.\t -]|""([^""\\]|\\.)*""|'[^']*')+)\]{1,2}(\s*#.*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+        @"^\[{1,2}(?>([\w.\t -]|""([^""\\]|\\.)*""|'[^']*')+)\]{1,2}(\s*#.*)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex TableHeader();
 
     // TOML values are quoted, or numbers, times, lists or booleans. In other formats with equals signs, values are plain text.
-    [GeneratedRegex(@"^[\w.""'-]+\s*=\s*([""'\[{]|[+-]?\d|(true|false|inf|nan)\b)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex(@"^[\w.""'-]+\s*=\s*([""'\[{]|[+-]?\d|(true|false|inf|nan)\b)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex KeyAndValue();
 }

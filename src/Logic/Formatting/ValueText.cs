@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Logic.Formatting.Kubernetes;
-using WebEtcd.Shared.Values;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -17,8 +17,8 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
 
     public const int BytesPerHexRow = 16;
 
+    private const int CharactersPerHexRow = 77;
     private const int MaxJsonBytes = 256 * 1024;
-    private static readonly JsonDocumentOptions ParseOptions = new() { MaxDepth = CommentedJson.MaxDepth };
 
     /// <summary>Returns the formats in which a value can be shown usefully, the best format first.</summary>
     public static IReadOnlyList<ValueFormat> Formats(ReadOnlyMemory<byte> value) => Suggest(value) switch
@@ -30,7 +30,10 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
     };
 
     /// <summary>Returns the best format of a value. A value is JSON only if it is an object or an array.</summary>
-    public static ValueFormat Suggest(ReadOnlyMemory<byte> value)
+    public static ValueFormat Suggest(ReadOnlyMemory<byte> value) =>
+        Interpretation.Run(value, Recognize, static (value, _) => KeyText.IsText(value.Span) ? ValueFormat.Text : ValueFormat.Hex);
+
+    private static ValueFormat Recognize(ReadOnlyMemory<byte> value)
     {
         value = TextMarks.Strip(value);
         if (FormatFromContent(value) is { } valueFormat)
@@ -54,15 +57,37 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
         var format => format,
     };
 
-    public static ValueText Of(ReadOnlyMemory<byte> value, ValueFormat format, int maxBytes) => format switch
+    public static ValueText Of(ReadOnlyMemory<byte> value, ValueFormat format, int maxBytes) =>
+        format == ValueFormat.Json && TextMarks.Strip(value).Length > Math.Max(maxBytes, MaxJsonBytes)
+            ? Text(TextMarks.Strip(value).Span, maxBytes) with { Problem = "Too long to lay out as JSON, shown as text." }
+            : OfOpenKey(value, format, maxBytes, SecretDisplay.Compared);
+
+    /// <summary>Like <see cref="Of"/>, but reads JSON of any length. Incomplete JSON cannot be laid out, so all of it is read.</summary>
+    /// <param name="secrets">How the format Kubernetes shows a Secret.</param>
+    public static ValueText OfOpenKey(ReadOnlyMemory<byte> value, ValueFormat format, int maxBytes, SecretDisplay secrets) => Interpretation.Run(
+        () => format switch
+        {
+            ValueFormat.Hex or ValueFormat.Image => Hex(value.Span, maxBytes),
+            ValueFormat.Json => Json(TextMarks.Strip(value), maxBytes),
+            ValueFormat.Pem => Pem(value.Span, maxBytes),
+            ValueFormat.Kubernetes => Kubernetes(value, maxBytes, secrets),
+            ValueFormat.Yaml => Yaml(TextMarks.Strip(value).Span, maxBytes),
+            _ => Text(TextMarks.Strip(value).Span, maxBytes),
+        },
+        reason => Plain(value, maxBytes, reason, hidesSecret: format == ValueFormat.Kubernetes && secrets != SecretDisplay.Shown));
+
+    /// <summary>Shows a value without interpreting it, and says why.</summary>
+    /// <param name="hidesSecret">A Kubernetes Secret becomes a placeholder.</param>
+    private static ValueText Plain(ReadOnlyMemory<byte> value, int maxBytes, PlainReason reason, bool hidesSecret)
     {
-        ValueFormat.Hex or ValueFormat.Image => Hex(value.Span, maxBytes),
-        ValueFormat.Json => Json(TextMarks.Strip(value), maxBytes),
-        ValueFormat.Pem => Pem(value.Span, maxBytes),
-        ValueFormat.Kubernetes => Kubernetes(value, maxBytes),
-        ValueFormat.Yaml => Yaml(TextMarks.Strip(value).Span, maxBytes),
-        _ => Text(TextMarks.Strip(value).Span, maxBytes),
-    };
+        if (hidesSecret && KubernetesYaml.IsSecret(value))
+        {
+            return new ValueText(HiddenValue.For([], value.Span), 0, $"{reason.Text}, and hidden because it is a Secret.");
+        }
+
+        bool isText = KeyText.IsText(value.Span);
+        return (isText ? Text(TextMarks.Strip(value).Span, maxBytes) : Hex(value.Span, maxBytes)) with { Problem = reason.ShownAs(isText) };
+    }
 
     private static ValueText Yaml(ReadOnlySpan<byte> value, int maxBytes)
     {
@@ -100,29 +125,35 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
         return isBracketed || (trimmed.Contains((byte)'/') && CommentedJson.Is(trimmed));
     }
 
-    private static ValueText Kubernetes(ReadOnlyMemory<byte> value, int maxBytes) => KubernetesYaml.Of(value, secrets: SecretDisplay.Compared) is { } yaml
-        ? Cut(yaml.Text, maxBytes) with { Problem = yaml.Problem }
-        : Hex(value.Span, maxBytes) with { Problem = "Incomplete Kubernetes object, shown in hex." };
+    private static ValueText Kubernetes(ReadOnlyMemory<byte> value, int maxBytes, SecretDisplay secrets)
+    {
+        if (KubernetesYaml.Of(value, secrets: secrets) is { } yaml)
+        {
+            return Cut(yaml.Text, maxBytes) with { Problem = yaml.Problem };
+        }
+
+        return Plain(value, maxBytes, PlainReason.Damaged, hidesSecret: secrets != SecretDisplay.Shown);
+    }
 
     private static ValueText Json(ReadOnlyMemory<byte> value, int maxBytes)
     {
-        // Incomplete JSON cannot be formatted, so the whole value is read even if only a part is shown.
-        if (value.Length > Math.Max(maxBytes, MaxJsonBytes))
-        {
-            return Text(value.Span, maxBytes) with { Problem = "Too long to lay out as JSON, shown as text." };
-        }
-
+        ValueBudget.NextValue();
         try
         {
-            using var document = JsonDocument.Parse(value, ParseOptions);
-            return Cut(JsonEscapes.Readable(JsonText.Indented(document.RootElement)), maxBytes);
+            using JsonDocument? document = ValueTrees.DocumentForLayout(value, CommentedJson.MaxDepth);
+            if (document is not null)
+            {
+                return Cut(IndentedJson.Of(document.RootElement, maxBytes), maxBytes);
+            }
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        catch (InvalidDataException)
         {
-            // JSON with comments keeps the layout of its author.
-            ValueText text = Text(value.Span, maxBytes);
-            return CommentedJson.Is(value.Span) ? text : text with { Problem = "Not valid JSON, shown as text." };
+            // A string is not valid Unicode.
         }
+
+        // JSON with comments keeps the layout of its author.
+        ValueText text = Text(value.Span, maxBytes);
+        return CommentedJson.Is(value.Span) ? text : text with { Problem = "Not valid JSON, shown as text." };
     }
 
     /// <summary>Cuts a formatted text at the end of a line.</summary>
@@ -151,13 +182,13 @@ internal sealed record ValueText(string Shown, long OmittedBytes, string? Proble
     public static string HexRows(ReadOnlySpan<byte> value, int start, int end)
     {
         end = Math.Min(end, value.Length);
-        StringBuilder text = new();
+        StringBuilder text = new(Math.Max(0, end - start + BytesPerHexRow) / BytesPerHexRow * CharactersPerHexRow);
         for (int at = start; at < end; at += BytesPerHexRow)
         {
             AppendHexRow(text, at, value[at..Math.Min(at + BytesPerHexRow, end)]);
         }
 
-        return text.ToString().TrimEnd('\n');
+        return text.ToString(0, Math.Max(0, text.Length - 1));
     }
 
     private static void AppendHexRow(StringBuilder text, int offset, ReadOnlySpan<byte> row)

@@ -8,6 +8,9 @@ internal static class XmlText
     // Longer values are treated as text, because checking them takes too long.
     private const int MaxBytes = 256 * 1024;
 
+    // The reader keeps some hundred bytes for each open element.
+    private const int MaxDepth = 10_000;
+
     public static bool IsXml(ReadOnlyMemory<byte> value)
     {
         ReadOnlySpan<byte> text = value.Span.Trim(" \r\n\t"u8);
@@ -23,7 +26,10 @@ internal static class XmlText
             using var reader = XmlReader.Create(source, new XmlReaderSettings { DtdProcessing = DtdProcessing.Ignore, XmlResolver = null });
             while (reader.Read())
             {
-                // Reading to the end checks the syntax.
+                if (reader.Depth > MaxDepth)
+                {
+                    return new TextProblem(((IXmlLineInfo)reader).LineNumber, $"The text is nested more than {MaxDepth} levels deep.");
+                }
             }
 
             return null;

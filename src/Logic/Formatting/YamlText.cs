@@ -53,6 +53,6 @@ internal static partial class YamlText
     private static bool IsEntry(ReadOnlySpan<char> text) => IsDash(text) || KeyPattern().IsMatch(text);
 
     // A plain key does not start with an indicator of YAML, and a space follows its colon. Avoids backtracking, because clients can store any text.
-    [GeneratedRegex("""^(?<key>"[^"\n]*"|'[^'\n]*'|[^\s"'#:,\[\]{}&*!|>%@`?-][^:#\n]*):(?=[ \r\n]|$) ?""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    [GeneratedRegex("""^(?<key>"[^"\n]*"|'[^'\n]*'|[^\s"'#:,\[\]{}&*!|>%@`?-][^:#\n]*):(?=[ \r\n]|$) ?""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant)]
     private static partial Regex KeyPattern();
 }

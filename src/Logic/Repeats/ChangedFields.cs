@@ -1,97 +1,143 @@
-using System.Text.Json.Nodes;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Repeats;
 
-/// <summary>The names on the way to a field. An item of a list has the name <see cref="Item"/>, whatever its position.</summary>
-internal sealed record FieldPath(FieldPath? Parent, string Name)
+/// <summary>
+/// The names on the way to a field. An item of a list has the name <see cref="Item"/>, whatever its position. Each path exists once below
+/// its root, so paths are compared by reference.
+/// </summary>
+internal sealed class FieldPath
 {
     public const string Item = "[]";
 
-    /// <summary>The names from the outermost to the innermost.</summary>
-    public IEnumerable<string> Names => (Parent?.Names ?? []).Append(Name);
+    private const int BytesPerPath = 300;
 
-    /// <summary>For example <c>status.conditions[].lastHeartbeatTime</c>.</summary>
-    public override string ToString() => Parent is null ? Name : Name == Item ? $"{Parent}{Item}" : $"{Parent}.{Name}";
+    private readonly FieldPath? _parent;
+    private Dictionary<string, FieldPath>? _children;
+
+    /// <summary>Creates a root, which has no name.</summary>
+    public FieldPath() => (Name, BeforeItems) = ("", this);
+
+    private FieldPath(FieldPath parent, string name)
+    {
+        (_parent, Name) = (parent, name);
+        BeforeItems = name == Item || parent.BeforeItems != parent ? parent.BeforeItems : this;
+    }
+
+    public string Name { get; }
+
+    /// <summary>The part of the path before its first item of a list.</summary>
+    public FieldPath BeforeItems { get; }
+
+    /// <summary>The names from the outermost to the innermost.</summary>
+    public IEnumerable<string> Names => _parent is null ? [] : _parent.Names.Append(Name);
+
+    public FieldPath? Find(string name) => _children?.GetValueOrDefault(name);
+
+    public FieldPath Below(string name)
+    {
+        if (Find(name) is not { } child)
+        {
+            ValueBudget.Build(BytesPerPath);
+            (_children ??= []).Add(name, child = new FieldPath(this, name));
+        }
+
+        return child;
+    }
+
+    /// <summary>For example <c>status.conditions[].lastHeartbeatTime</c>. Names that no page shows whole are cut.</summary>
+    public override string ToString() =>
+        string.Concat(Names.Select(static (name, i) => (i == 0 || name == Item ? "" : ".") + ShownText.Start(name, Repeat.MaxNameLength + 1)));
 }
 
 /// <summary>Finds the fields in which versions of a JSON object differ.</summary>
-internal static class ChangedFields
+internal sealed class ChangedFields
 {
+    private const int BytesPerName = 100;
+
     /// <summary>Kubernetes changes these as a result of other changes.</summary>
     private static readonly string[] Bookkeeping = ["managedFields", "resourceVersion", "generation"];
 
+    private readonly HashSet<FieldPath> _seen = [];
+    private readonly List<FieldPath> _changed = [];
+    private readonly List<FieldPath> _causes = [];
+    private readonly FieldPath _root = new();
+
     /// <summary>Returns each field that differs between two neighbouring versions once.</summary>
-    public static IReadOnlyList<FieldPath> Of(IReadOnlyList<JsonObject> versions)
+    public static IReadOnlyList<FieldPath> Of(IReadOnlyList<JsonElement> versions, out FieldPath root)
     {
-        List<FieldPath> changed = [];
+        ChangedFields fields = new();
         for (int i = 1; i < versions.Count; i++)
         {
-            Compare(versions[i - 1], versions[i], null, changed);
+            fields.Compare(versions[i - 1], versions[i], fields._root, isBookkeeping: false);
         }
 
-        FieldPath[] fields = [.. changed.Distinct()];
-        FieldPath[] causes = [.. fields.Where(static field => !IsBookkeeping(field))];
-        return causes.Length > 0 && versions[0].ContainsKey("apiVersion") ? causes : fields;
+        root = fields._root;
+        return fields._causes.Count > 0 && versions[0].TryGetProperty("apiVersion"u8, out _) ? fields._causes : fields._changed;
     }
 
-    private static bool IsBookkeeping(FieldPath field) => field.Names.Take(2).ToArray() is ["metadata", var name] && Bookkeeping.Contains(name);
+    /// <summary>A missing field equals null.</summary>
+    private static JsonValueKind KindOf(JsonElement value) => value.ValueKind == JsonValueKind.Undefined ? JsonValueKind.Null : value.ValueKind;
 
-    private static void Compare(JsonNode? left, JsonNode? right, FieldPath? path, List<FieldPath> changed)
+    /// <summary>Objects and lists count as equal only if they have the same bytes.</summary>
+    private static bool AreEqual(JsonElement left, JsonElement right)
     {
-        if (left is JsonObject leftFields && right is JsonObject rightFields)
+        ValueBudget.Step(1);
+        return KindOf(left) == KindOf(right)
+            && (KindOf(left) == JsonValueKind.Null
+                || JsonMarshal.GetRawUtf8Value(left).SequenceEqual(JsonMarshal.GetRawUtf8Value(right))
+                || (left.ValueKind == JsonValueKind.String && left.ValueEquals(right.GetString())));
+    }
+
+    private void Compare(JsonElement left, JsonElement right, FieldPath path, bool isBookkeeping)
+    {
+        if (left.ValueKind == JsonValueKind.Object && right.ValueKind == JsonValueKind.Object)
         {
-            foreach (string name in leftFields.Concat(rightFields).Select(static field => field.Key).Distinct(StringComparer.Ordinal))
+            CompareFields(left, right, path, isBookkeeping);
+        }
+        else if (left.ValueKind == JsonValueKind.Array && right.ValueKind == JsonValueKind.Array && left.GetArrayLength() == right.GetArrayLength())
+        {
+            foreach ((JsonElement leftItem, JsonElement rightItem) in left.EnumerateArray().Zip(right.EnumerateArray()))
             {
-                Compare(leftFields[name], rightFields[name], new FieldPath(path, name), changed);
+                CompareBelow(leftItem, rightItem, path, FieldPath.Item, isBookkeeping);
             }
         }
-        else if (left is JsonArray leftItems && right is JsonArray rightItems && leftItems.Count == rightItems.Count)
+        else if (_seen.Add(path))
         {
-            for (int i = 0; i < leftItems.Count; i++)
+            _changed.Add(path);
+            if (!isBookkeeping)
             {
-                Compare(leftItems[i], rightItems[i], new FieldPath(path, FieldPath.Item), changed);
+                _causes.Add(path);
             }
         }
-        else if (!AreEqual(left, right))
+    }
+
+    private void CompareFields(JsonElement left, JsonElement right, FieldPath path, bool isBookkeeping)
+    {
+        // The table is dropped after each object, so it only needs the turn.
+        ValueBudget.Hold((long)right.GetPropertyCount() * BytesPerName);
+        var others = right.EnumerateObject().ToDictionary(static field => field.Name, static field => field.Value);
+        foreach (JsonProperty field in left.EnumerateObject())
         {
-            changed.Add(path!);
+            string name = field.Name;
+            others.Remove(name, out JsonElement other);
+            CompareBelow(field.Value, other, path, name, isBookkeeping);
+        }
+
+        foreach ((string name, JsonElement added) in others)
+        {
+            CompareBelow(default, added, path, name, isBookkeeping);
         }
     }
 
-    /// <summary>Lists of different lengths, and nodes of different kinds, always differ.</summary>
-    private static bool AreEqual(JsonNode? left, JsonNode? right) => left is JsonValue && right is JsonValue
-        ? left.GetValueKind() == right.GetValueKind() && left.ToString() == right.ToString()
-        : left is null && right is null;
-}
-
-/// <summary>Reads <c>metadata.managedFields</c>, in which the API server notes which client has set which fields, and when.</summary>
-internal static class ManagedFields
-{
-    /// <summary>
-    /// Returns the manager of the changed fields that wrote last, or else the manager that wrote last. That is only probable: times have
-    /// whole seconds, and removing a field changes no time.
-    /// </summary>
-    public static string? ProbableManager(JsonObject content, IReadOnlyList<FieldPath> changed)
+    private void CompareBelow(JsonElement left, JsonElement right, FieldPath parent, string name, bool isBookkeeping)
     {
-        IEnumerable<JsonObject> entries = ((content["metadata"] as JsonObject)?["managedFields"] as JsonArray)?.OfType<JsonObject>() ?? [];
-        return entries
-            .OrderByDescending(entry => changed.Any(field => Owns(entry, field)))
-            .ThenByDescending(static entry => TextOf(entry["time"]), StringComparer.Ordinal)
-            .Select(static entry => TextOf(entry["manager"]))
-            .FirstOrDefault(static manager => manager.Length > 0);
-    }
-
-    /// <summary>Items of lists are listed by their keys, so the owner of a part of a list counts as the owner of each item.</summary>
-    private static bool Owns(JsonObject entry, FieldPath field)
-    {
-        JsonNode? owned = entry["fieldsV1"];
-        foreach (string name in field.Names.TakeWhile(static name => name != FieldPath.Item))
+        if (!AreEqual(left, right))
         {
-            owned = (owned as JsonObject)?["f:" + name];
+            Compare(left, right, parent.Below(name), isBookkeeping || (parent == _root.Find("metadata") && Bookkeeping.Contains(name)));
         }
-
-        return owned is not null;
     }
-
-    private static string TextOf(JsonNode? node) => node is JsonValue value && value.TryGetValue(out string? text) ? text : "";
 }

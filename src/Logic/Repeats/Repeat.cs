@@ -1,7 +1,8 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Repeats;
 
@@ -13,9 +14,7 @@ public sealed record Repeat(int Versions, bool IsUnchanged)
     /// <summary>Most fields that are named.</summary>
     public const int MaxFields = 5;
 
-    private const int MaxNameLength = 120;
-
-    private static readonly JsonDocumentOptions JsonOptions = new() { MaxDepth = KubernetesObject.MaxLevels, AllowDuplicateProperties = false };
+    internal const int MaxNameLength = 120;
 
     /// <summary>The first changed fields of JSON or of a Kubernetes object, such as <c>data.last-sync</c>; empty for other values.</summary>
     public IReadOnlyList<string> Fields { get; init; } = [];
@@ -31,41 +30,50 @@ public sealed record Repeat(int Versions, bool IsUnchanged)
     {
         bool isUnchanged = values.Count > 1 && values.All(value => value.Span.SequenceEqual(values[0].Span));
         var repeat = new Repeat(values.Count, isUnchanged);
+        return Interpretation.Run(() => WithFields(repeat, values), _ => repeat);
+    }
+
+    private static Repeat WithFields(Repeat repeat, IReadOnlyList<ReadOnlyMemory<byte>> values)
+    {
+        List<JsonDocument> documents = [];
         try
         {
-            JsonObject[] documents = [.. values.Select(Decode).OfType<JsonObject>()];
-            if (documents.Length < values.Count)
+            documents.AddRange(values.Select(Decode).OfType<JsonDocument>());
+            if (documents.Count < values.Count)
             {
                 return repeat;
             }
 
-            IReadOnlyList<FieldPath> fields = ChangedFields.Of(documents);
+            ValueBudget.NextValue();
+            IReadOnlyList<FieldPath> fields = ChangedFields.Of([.. documents.Select(static document => document.RootElement)], out FieldPath root);
             return repeat with
             {
                 Fields = [.. fields.Take(MaxFields).Select(static field => Shorten(field.ToString()))],
                 FieldCount = fields.Count,
-                Controller = ManagedFields.ProbableManager(documents[0], fields) is { } manager ? Shorten(manager) : null,
+                Controller = ManagedFields.ProbableManager(documents[0].RootElement, root, fields) is { } manager ? Shorten(manager) : null,
             };
         }
-        catch (Exception error) when (
-            error is JsonException or InvalidProtocolBufferException or InvalidDataException or InvalidOperationException or ArgumentException)
+        catch (Exception error) when (error is InvalidProtocolBufferException or InvalidDataException)
         {
-            // Damaged JSON is partly noticed only when its texts are read.
             return repeat;
         }
+        finally
+        {
+            documents.ForEach(static document => document.Dispose());
+        }
     }
 
-    private static JsonObject? Decode(ReadOnlyMemory<byte> value)
+    private static JsonDocument? Decode(ReadOnlyMemory<byte> value)
     {
+        ValueBudget.NextValue();
         if (KubernetesEnvelope.Open(value) is { } envelope)
         {
-            return new KubernetesObject(envelope) is { IsKnown: true } stored ? stored.Content : null;
+            return new KubernetesObject(envelope) is { IsKnown: true } stored ? KubernetesObject.ToDocument(stored.Content) : null;
         }
 
-        ReadOnlySpan<byte> text = value.Span.StartsWith("\uFEFF"u8) ? value.Span[3..] : value.Span;
-        return text.TrimStart(" \t\r\n"u8) is [(byte)'{', ..] ? JsonNode.Parse(text, documentOptions: JsonOptions) as JsonObject : null;
+        ReadOnlyMemory<byte> text = TextMarks.Strip(value);
+        return text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..] ? ValueTrees.Document(text) : null;
     }
 
-    private static string Shorten(string name) =>
-        name.Length <= MaxNameLength ? name : name[..(char.IsHighSurrogate(name[MaxNameLength - 1]) ? MaxNameLength - 1 : MaxNameLength)] + "…";
+    private static string Shorten(string name) => ShownText.Start(name, MaxNameLength);
 }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -23,10 +24,11 @@ public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService brows
     {
         try
         {
-            List<ReadOnlyMemory<byte>> values = await ReadVersionsAsync(key, context);
-
             // On the thread pool, because the caller may be the circuit of a page.
-            return values.Count == 0 ? null : await Task.Run(() => Repeat.Of(values), context.Cancellation);
+            return await Task.Run(
+                () => Interpretation.ReadAndRunAsync(
+                    () => ReadVersionsAsync(key, context), static values => values.Count == 0 ? null : Repeat.Of(values), context.Cancellation),
+                context.Cancellation);
         }
         catch (EtcdException error) when (error.Error.Code is StatusCode.OutOfRange or StatusCode.PermissionDenied)
         {

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -61,11 +62,7 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
             {
                 ByteString? current = key.ModRevision == 0 ? null : await history.ReadAsync(key.Key, plan.Revision, call);
 
-                // The output of scripts often ends up in logs.
-                (ByteString? before, ByteString? after) = options.ShowsSecrets
-                    ? (current, key.Value)
-                    : HiddenPair.Of(key.Key, current, key.Value, isReplacement: plan.Kind == RunKind.Replace);
-                diff = [.. ValueDiff.Of(before, after).Lines.Select(TextOf)];
+                diff = await Interpretation.RunAsync(() => Compare(plan, key, current, options.ShowsSecrets), call.Cancellation);
                 comparedBytes += (current?.Length ?? 0) + key.ValueBytes;
                 characters += diff.Sum(line => line.Length);
             }
@@ -74,6 +71,15 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
         }
 
         return described;
+    }
+
+    private static string[] Compare(BulkPlan plan, PlannedKey key, ByteString? current, bool showsSecrets)
+    {
+        // The output of scripts often ends up in logs.
+        (ByteString? before, ByteString? after) = showsSecrets
+            ? (current, key.Value)
+            : HiddenPair.Of(key.Key, current, key.Value, isReplacement: plan.Kind == RunKind.Replace);
+        return [.. ValueDiff.Of(before, after).Lines.Select(TextOf)];
     }
 
     private static string TextOf(DiffLine line) =>

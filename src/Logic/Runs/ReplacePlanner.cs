@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Search;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
@@ -91,7 +92,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         List<byte[]> binary = [];
         HashSet<WordChange> known = [];
         int bytesLeft = mostBytes;
-        void Plan(IEnumerable<KeyValue> pairs)
+        async Task PlanKeysAsync(IEnumerable<KeyValue> pairs)
         {
             foreach (KeyValue kv in pairs)
             {
@@ -99,7 +100,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
                 {
                     binary.Add(kv.Key.ToByteArray());
                 }
-                else if (PlanKey(kv, search.Replacer, known, bytesLeft, mostBytes, call.Cancellation) is { } key)
+                else if (await PlanKeyAsync(kv, search.Replacer, known, bytesLeft, mostBytes, call.Cancellation) is { } key)
                 {
                     planned.Add(key);
                     bytesLeft -= key.Key.Length + key.ValueBytes;
@@ -110,7 +111,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         foreach (byte[][] chunk in search.Names.Chunk(KeysPerRead))
         {
             List<KeyValue?> pairs = await reader.ReadAsync(chunk, static kv => kv, call);
-            await Task.Run(() => Plan(pairs.OfType<KeyValue>()), call.Cancellation);
+            await Task.Run(() => PlanKeysAsync(pairs.OfType<KeyValue>()), call.Cancellation);
         }
 
         RunAction action = search.Action.WholeWords ? new() { ReplaceWords = search.Action } : new() { Replace = search.Action };
@@ -119,7 +120,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
     }
 
     /// <summary>Returns null for a value that stays as it is.</summary>
-    private PlannedKey? PlanKey(
+    private async ValueTask<PlannedKey?> PlanKeyAsync(
         KeyValue kv, TextReplacer replacer, HashSet<WordChange> known, int bytesLeft, int mostBytes, CancellationToken cancellation)
     {
         byte[] key = kv.Key.ToByteArray();
@@ -137,11 +138,12 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         }
 
         ByteString value = UnsafeByteOperations.UnsafeWrap(BytesOf(after, key));
-        (ByteString? shownBefore, ByteString? shownAfter) = HiddenPair.Of(key, kv.Value, value, isReplacement: true);
+        (ByteString? shownBefore, ByteString? shownAfter) =
+            await Interpretation.RunAsync(() => HiddenPair.Of(key, kv.Value, value, isReplacement: true), cancellation);
         return new PlannedKey(key, rules.MayPut(key) ? PlannedChange.Changed : PlannedChange.Forbidden, kv.ModRevision, value.Length)
         {
             Value = value,
-            Breaks = SyntaxBreak.Of(before, after),
+            Breaks = await Interpretation.RunAsync(() => SyntaxBreak.Of(before, after), cancellation),
             Words = words.Take(TextIfHidden(kv.Value, shownBefore!), TextIfHidden(value, shownAfter!), known),
         };
     }

@@ -11,17 +11,19 @@ internal static class SearchExcerpts
     public static byte[]? SourceOf(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool hidesSecrets)
     {
         byte[]? hidden = hidesSecrets ? Secrets.Hide(key, value) : null;
-        try
+        if (KubernetesEnvelope.IsEnvelope(value))
         {
-            if (KubernetesEnvelope.IsEnvelope(value) && KubernetesYaml.Of(hidden ?? value.ToArray()) is { } yaml)
+            byte[] shown = hidden ?? value.ToArray();
+            if (KubernetesYaml.Of(shown) is { } yaml)
             {
                 return Encoding.UTF8.GetBytes(HiddenValue.WithoutHashes(yaml.Text));
             }
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // A damaged object gets no excerpt. The node would take an exception for a failure of its store.
-            return [];
+
+            // The YAML of a Secret never has its values, so its bytes must not take that place.
+            if (KubernetesYaml.IsSecret(shown))
+            {
+                return [];
+            }
         }
 
         return hidden is null ? null : Encoding.UTF8.GetBytes(HiddenValue.WithoutHashes(Encoding.UTF8.GetString(hidden)));

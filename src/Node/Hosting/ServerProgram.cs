@@ -2,6 +2,7 @@ using System.Collections;
 using WebEtcd.Cli.Playground;
 using WebEtcd.Dashboard;
 using WebEtcd.Http2;
+using WebEtcd.Logic.Values;
 using WebEtcd.Node.Api;
 using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.ClientPort;
@@ -13,6 +14,7 @@ using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
 using WebEtcd.Node.Reports;
+using WebEtcd.Node.Services.Browsing;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Storage;
 
@@ -99,6 +101,7 @@ internal static partial class ServerProgram
         PoolThreads.Fit(memory.HeapBytes, ControlGroup.ReadMaxThreads());
         BufferPool.OfProcess.Limit(memory);
         Http2Buffers.Pool = BufferPool.OfProcess;
+        Interpretation.Memory = memory;
         var fatalExit = FatalExit.Install(process.Limit);
         signals.Quitting = () => fatalExit.OnQuit(StateReport.WriteWithoutNode);
         var guard = new HeapGuard(process, heap, fatalExit.OnMemoryFull);
@@ -136,6 +139,7 @@ internal static partial class ServerProgram
         try
         {
             WebApplication app = builder.Build();
+            Interpretation.OnFailure = new ValueFailureLog(app.Logger, TimeProvider.System).Report;
             string configuration = EffectiveText.ForLog(options);
             LogConfiguration(app.Logger, configuration);
             foreach (string warning in warnings)

@@ -75,7 +75,10 @@ public static class Ceilings
     /// <summary>12 MiB: the records of reads that run now, before any share counts them, and as much for the buffers of the store.</summary>
     public static Ceiling RunningReads { get; } = new(16, Copies: 2);
 
-    public static IReadOnlyList<Ceiling> LargeWork { get; } = [Response, RunningReads, File, Plans, Differences, WaitingRequests];
+    /// <summary>48 MiB: the tree and the texts of a value that is laid out, compared or checked for secrets.</summary>
+    public static Ceiling Value { get; } = new(4, MostBytes: 384 * MiB);
+
+    public static IReadOnlyList<Ceiling> LargeWork { get; } = [Response, RunningReads, File, Plans, Differences, WaitingRequests, Value];
 
     // What lives in the pool.
 

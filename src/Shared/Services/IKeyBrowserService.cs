@@ -233,7 +233,7 @@ public sealed record FindQuery(ReadOnlyMemory<byte> Prefix, string Text, int Lim
     public bool NeedsPermission { get; init; }
 }
 
-/// <summary>Returns the text from which the excerpt of a value is taken; null for the value itself. Called on any thread, and must not throw.</summary>
+/// <summary>Returns the text from which the excerpt of a value is taken; null for the value itself. Called on any thread, possibly twice.</summary>
 public delegate byte[]? ExcerptSource(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
 /// <summary>Progress of a search.</summary>

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -9,15 +8,12 @@ namespace WebEtcd.Shared.Values;
 /// <summary>Writes JSON without reflection, which native code supports only in part. Letters outside of ASCII are not escaped.</summary>
 public static class JsonText
 {
-    private static readonly JsonWriterOptions OneLine = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    public static JsonWriterOptions OneLine { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes parsed JSON on one line.</summary>
     public static byte[] Of(JsonElement element) => Write(element.WriteTo, OneLine);
 
     public static byte[] Of(JsonNode node) => Write(writer => node.WriteTo(writer), OneLine);
-
-    /// <summary>Writes parsed JSON with a line for each value.</summary>
-    public static string Indented(JsonElement element) => Encoding.UTF8.GetString(Write(element.WriteTo, OneLine with { Indented = true, NewLine = "\n" }));
 
     private static byte[] Write(Action<Utf8JsonWriter> write, JsonWriterOptions options)
     {

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Tests.Diffs;
 
@@ -57,6 +58,7 @@ public sealed class LineDiffTests
                 }
             }
 
+            using var budget = ValueBudget.Open(Interpretation.BudgetBytes);
             (int Index, int Item)[] pairs = [.. LineMatches.Of(LinesOf(left), LinesOf(right), out bool isComplete).Index().Where(pair => pair.Item >= 0)];
             Assert.True(isComplete);
             Assert.Equal(lengths[left.Length, right.Length], pairs.Length);

@@ -10,8 +10,8 @@ public sealed class JsonLayoutTests
     [InlineData("12345678901234567890", "12345678901234567890")]
     public void Only_white_space_changes(string compact, string expanded)
     {
-        Assert.Equal(expanded, JsonLayout.Expand(compact));
-        Assert.Equal(expanded, JsonLayout.Expand(expanded));
+        Assert.Equal(expanded, JsonLayout.Expand(compact, int.MaxValue));
+        Assert.Equal(expanded, JsonLayout.Expand(expanded, int.MaxValue));
         Assert.Equal(compact, JsonLayout.Compact(expanded));
     }
 }

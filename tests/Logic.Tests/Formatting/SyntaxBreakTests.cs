@@ -40,7 +40,7 @@ public sealed class SyntaxBreakTests
     [InlineData("[")]
     [InlineData("{b=")]
     public void Deeply_nested_toml_is_an_error(string opening) =>
-        Assert.NotNull(TomlText.Check("a = " + string.Concat(Enumerable.Repeat(opening, 40_000))));
+        Assert.NotNull(DraftCheck.Of("a = " + string.Concat(Enumerable.Repeat(opening, 40_000)), ValueFormat.Toml));
 
     [Fact]
     public void No_damaged_toml_makes_the_check_fail()

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -39,9 +40,11 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
             {
                 ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
                 bytesRead += (read.Before?.Length ?? 0) + (read.After?.Length ?? 0);
-                details[change.Place] = read is { RepeatedRevision: { } repeated, After: { } value }
-                    ? DescribeRepeat(value, repeated)
-                    : Describe(read.Before, read.After, isComparable);
+                details[change.Place] = await Interpretation.RunAsync(
+                    () => read is { RepeatedRevision: { } repeated, After: { } value }
+                        ? DescribeRepeat(value, repeated)
+                        : Describe(read.Before, read.After, isComparable),
+                    call.Cancellation);
             }
         }
 

@@ -1,6 +1,7 @@
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -227,6 +228,7 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
         }
 
         ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
-        return new OpenChange(ValueDiff.Of(read.Before, read.After), read.RepeatedRevision is not null, ValueHistory.IsOldValueCompacted(change, compacted));
+        ValueDiff diff = await Interpretation.RunAsync(() => ValueDiff.Of(read.Before, read.After), call.Cancellation);
+        return new OpenChange(diff, read.RepeatedRevision is not null, ValueHistory.IsOldValueCompacted(change, compacted));
     }
 }

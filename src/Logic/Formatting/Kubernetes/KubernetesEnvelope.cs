@@ -27,7 +27,7 @@ internal sealed record KubernetesEnvelope(string ApiVersion, string Kind, string
         KubernetesEnvelope envelope = new("", "", "", "", default);
         try
         {
-            using CodedInputStream input = new(value[Magic.Length..].ToArray());
+            using CodedInputStream input = UnsafeByteOperations.UnsafeWrap(value[Magic.Length..]).CreateCodedInput();
             while (input.ReadTag() is not 0 and var tag)
             {
                 switch (WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited ? WireFormat.GetTagFieldNumber(tag) : 0)

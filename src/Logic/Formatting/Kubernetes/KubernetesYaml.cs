@@ -1,8 +1,8 @@
 using System.Globalization;
-using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting.Kubernetes;
 
@@ -13,11 +13,9 @@ namespace WebEtcd.Logic.Formatting.Kubernetes;
 /// <param name="HasManagedFields">The object has a list of managed fields, shown or not.</param>
 internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyList<string>? EditWords, bool HasManagedFields)
 {
-    // Maximum number of unknown fields that are listed. A damaged object can have many.
-    private const int MaxListedFields = 20;
-
     /// <summary>Whether Kubernetes has stored this value: built-in kinds in an envelope, custom resources as JSON with a UID.</summary>
-    public static bool IsObject(ReadOnlyMemory<byte> value) => KubernetesEnvelope.IsEnvelope(value.Span) || ParseCustomResource(value) is not null;
+    public static bool IsObject(ReadOnlyMemory<byte> value) =>
+        KubernetesEnvelope.IsEnvelope(value.Span) || CustomResource.Of(value.Span) is not null;
 
     /// <summary>Kind, namespace and name of the object, such as "Pod default/web-1".</summary>
     public string Title { get; private init; } = "";
@@ -26,9 +24,10 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
     public IEnumerable<string> BodyLines()
     {
         bool isBody = true;
-        foreach (string line in Text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        var lines = TextLines.Of(Text);
+        foreach (string line in Enumerable.Range(0, lines.Count).Select(i => lines[i].ToString()).Where(static line => line.Length > 0))
         {
-            isBody = line[0] is ' ' or '-' ? isBody : line.Split(':')[0] is not ("apiVersion" or "kind" or "metadata");
+            isBody = line[0] is ' ' or '-' ? isBody : line.Split(':', 2)[0] is not ("apiVersion" or "kind" or "metadata");
             if (isBody)
             {
                 yield return line;
@@ -40,48 +39,51 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
     public static bool IsStartOfObject(ReadOnlyMemory<byte> start, bool isWhole) =>
         IsObject(start) || start.Span.StartsWith("k8s:enc:"u8) || IsStartOfCbor(start.Span) || (!isWhole && IsStartOfJson(start.Span));
 
-    /// <summary>Whether the value is a Secret, whose content is hidden until the user asks for it.</summary>
-    public static bool IsSecret(ReadOnlyMemory<byte> value) =>
-        KubernetesEnvelope.IsEnvelope(value.Span)
-            ? KubernetesEnvelope.Open(value) is { } envelope && SecretMask.Covers(envelope.ApiVersion, envelope.Kind)
-            : ParseCustomResource(value) is { } content && SecretMask.Covers(TextOf(content, "apiVersion"), TextOf(content, "kind"));
-
-    /// <summary>Returns the object as YAML; null if the value is not a Kubernetes object, or if the object is damaged.</summary>
-    /// <param name="revision">Revision of the key, which Kubernetes shows as <c>resourceVersion</c>; 0 leaves it out.</param>
-    public static KubernetesYaml? Of(ReadOnlyMemory<byte> value, long revision = 0, SecretDisplay secrets = SecretDisplay.Hidden, bool withManagedFields = false)
+    /// <summary>Whether the value is a Secret, whose content is hidden until the user asks for it. It may be damaged or too large.</summary>
+    public static bool IsSecret(ReadOnlyMemory<byte> value)
     {
+        if (!KubernetesEnvelope.IsEnvelope(value.Span))
+        {
+            return CustomResource.Of(value.Span) is { IsSecret: true };
+        }
+
+        // The type comes first, so a damaged envelope can still have it.
+        (string, string)? type = KubernetesEnvelope.Open(value) is { } envelope
+            ? (envelope.ApiVersion, envelope.Kind)
+            : KubernetesEnvelope.TypeOf(value.Span);
+        return type is var (version, kind) && SecretMask.Covers(version, kind);
+    }
+
+    /// <summary>Returns the object as YAML; null if the value is not a Kubernetes object, is damaged, or exceeds the budget.</summary>
+    /// <param name="revision">Revision of the key, which Kubernetes shows as <c>resourceVersion</c>; 0 leaves it out.</param>
+    public static KubernetesYaml? Of(
+        ReadOnlyMemory<byte> value, long revision = 0, SecretDisplay secrets = SecretDisplay.Hidden, bool withManagedFields = false) =>
+        Interpretation.Run(() => Decode(value, revision, secrets, withManagedFields), static _ => null);
+
+    private static KubernetesYaml? Decode(ReadOnlyMemory<byte> value, long revision, SecretDisplay secrets, bool withManagedFields)
+    {
+        ValueBudget.NextValue();
         try
         {
-            if (ParseCustomResource(value) is { } customResource)
-            {
-                bool isManaged = HasManagedFieldsIn(customResource);
-                return new KubernetesYaml(Write(customResource, revision, secrets, withManagedFields), null, EditCommandOf(customResource), isManaged)
-                {
-                    Title = TitleOf(customResource),
-                };
-            }
-
             if (KubernetesEnvelope.Open(value) is not { } envelope)
             {
-                return null;
+                return CustomResource.Of(value.Span) is null ? null : Describe(KubernetesObject.ParseJson(value.Span), "", null);
             }
 
             KubernetesObject stored = new(envelope);
-            bool hasManagedFields = HasManagedFieldsIn(stored.Content);
-            StringBuilder text = new(Write(stored.Content, revision, secrets, withManagedFields));
-            foreach (string unknown in stored.Unknown.Take(MaxListedFields))
-            {
-                text.Append("# ").Append(unknown.ReplaceLineEndings(" ")).Append('\n');
-            }
-
-            return new KubernetesYaml(text.ToString(), ProblemOf(stored, envelope), EditCommandOf(stored.Content), hasManagedFields)
-            {
-                Title = TitleOf(stored.Content),
-            };
+            string comments = string.Concat(stored.Unknown.Select(static unknown => $"# {unknown.ReplaceLineEndings(" ")}\n"));
+            return Describe(stored.Content, comments, ProblemOf(stored, envelope));
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or InvalidDataException)
         {
             return null;
+        }
+
+        KubernetesYaml Describe(JsonObject content, string comments, string? problem)
+        {
+            bool hasManagedFields = HasManagedFieldsIn(content);
+            string text = Write(content, revision, secrets, withManagedFields) + comments;
+            return new KubernetesYaml(text, problem, EditCommandOf(content), hasManagedFields) { Title = TitleOf(content) };
         }
     }
 
@@ -108,31 +110,24 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
             }
         }
 
-        if (SecretMask.Covers(TextOf(content, "apiVersion"), TextOf(content, "kind")))
-        {
-            SecretMask.Apply(content, secrets);
-        }
-
-        return YamlWriter.Write(content);
+        SecretMask.Apply(content, secrets);
+        return TryWrite(content, Math.Min(ValueBudget.SmallCharacters, ValueBudget.MaxCharacters)) ?? WriteLarge(content);
     }
 
-    // Custom resources are stored as JSON with a UID. Other JSON files can have the same fields, but have no UID.
-    private static JsonObject? ParseCustomResource(ReadOnlyMemory<byte> value)
+    private static string WriteLarge(JsonObject content)
     {
-        ReadOnlySpan<byte> bytes = value.Span;
-        if (bytes is not [(byte)'{', ..] || bytes.IndexOf("\"apiVersion\""u8) < 0 || bytes.IndexOf("\"uid\""u8) < 0)
-        {
-            return null;
-        }
+        ValueBudget.Write(ValueBudget.MaxCharacters);
+        return TryWrite(content, ValueBudget.MaxCharacters) ?? throw new OverBudgetException(PlainReason.TooLarge);
+    }
 
+    private static string? TryWrite(JsonObject content, int maxCharacters)
+    {
         try
         {
-            var content = JsonNode.Parse(bytes, documentOptions: new JsonDocumentOptions { MaxDepth = KubernetesObject.MaxLevels }) as JsonObject;
-            return content is not null && TextOf(content, "kind").Length > 0 && TextOf(content["metadata"] as JsonObject, "uid").Length > 0 ? content : null;
+            return YamlWriter.Write(content, maxCharacters);
         }
-        catch (Exception e) when (e is JsonException or ArgumentException)
+        catch (OutputLimitException)
         {
-            // Invalid JSON, or an object with a repeated name.
             return null;
         }
     }
@@ -142,7 +137,7 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
         var metadata = content["metadata"] as JsonObject;
         string name = TextOf(metadata, "name");
         string namespaceName = TextOf(metadata, "namespace");
-        string[] version = TextOf(content, "apiVersion").Split('/');
+        string[] version = TextOf(content, "apiVersion").Split('/', 2);
         string kind = TextOf(content, "kind").ToLowerInvariant() + (version.Length > 1 ? "." + version[0] : "");
         return name.Length == 0 ? null : ["kubectl", "edit", kind, name, .. namespaceName.Length > 0 ? ["-n", namespaceName] : Array.Empty<string>()];
     }
@@ -156,9 +151,9 @@ internal sealed record KubernetesYaml(string Text, string? Problem, IReadOnlyLis
 
     private static bool HasManagedFieldsIn(JsonObject content) => (content["metadata"] as JsonObject)?["managedFields"] is JsonArray { Count: > 0 };
 
-    private static string TextOf(JsonObject? content, string name) => content?[name] is JsonValue value && value.TryGetValue(out string? text) ? text : "";
+    private static string TextOf(JsonObject? content, string name) => KubernetesObject.TextOf(content, name);
 
-    private static string? ProblemOf(KubernetesObject stored, KubernetesEnvelope envelope) => (stored.IsKnown, stored.Unknown.Count) switch
+    private static string? ProblemOf(KubernetesObject stored, KubernetesEnvelope envelope) => (stored.IsKnown, stored.UnknownCount) switch
     {
         (false, _) => $"{envelope.ApiVersion} {envelope.Kind} is not a built-in kind that this version knows. Hex shows its {envelope.Raw.Length} bytes.",
         (_, > 0 and var count) => $"{count} {(count == 1 ? "field is" : "fields are")} newer than this version knows, listed at the end. The rest is complete.",

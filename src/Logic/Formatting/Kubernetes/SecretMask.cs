@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting.Kubernetes;
 
@@ -13,6 +14,8 @@ internal static class SecretMask
     // Values that begin like this were replaced before they reached the page.
     private const string HiddenStart = "(hidden, ";
 
+    private const int BytesPerMask = 160;
+
     // Key of the hashes. It changes with each start and is never stored, so a value cannot be guessed from its hash.
     private static readonly byte[] HashKey = RandomNumberGenerator.GetBytes(32);
 
@@ -21,26 +24,26 @@ internal static class SecretMask
     /// <summary>Whether the bytes contain the replacement of a value.</summary>
     public static bool IsIn(ReadOnlySpan<byte> value) => value.IndexOf("\"(hidden, "u8) >= 0 && value.IndexOf(", mark "u8) >= 0;
 
-    public static void Apply(JsonObject secret, SecretDisplay display)
+    /// <summary>Replaces the values if the object is a Secret, and returns whether it is one.</summary>
+    public static bool Apply(JsonObject content, SecretDisplay display)
     {
-        if (display == SecretDisplay.Shown)
+        bool isSecret = Covers(KubernetesObject.TextOf(content, "apiVersion"), KubernetesObject.TextOf(content, "kind"));
+        if (isSecret && display != SecretDisplay.Shown)
         {
-            return;
+            Hide(content["data"] as JsonObject, _ => true, isBase64: true, display);
+            Hide(content["stringData"] as JsonObject, _ => true, isBase64: false, display);
+            Hide((content["metadata"] as JsonObject)?["annotations"] as JsonObject, name => name == LastApplied, isBase64: false, display);
         }
 
-        foreach (string section in (string[])["data", "stringData"])
-        {
-            Hide(secret[section] as JsonObject, _ => true, section == "data", display);
-        }
-
-        Hide((secret["metadata"] as JsonObject)?["annotations"] as JsonObject, name => name == LastApplied, false, display);
+        return isSecret;
     }
 
     private static void Hide(JsonObject? values, Func<string, bool> isHidden, bool isBase64, SecretDisplay display)
     {
         foreach ((string name, JsonNode? value) in values?.Where(entry => isHidden(entry.Key)).ToList() ?? [])
         {
-            string text = value?.ToString() ?? "";
+            ValueBudget.Build(BytesPerMask);
+            string text = value is JsonObject or JsonArray ? value.ToJsonString() : value?.ToString() ?? "";
             if (text.StartsWith(HiddenStart, StringComparison.Ordinal))
             {
                 continue;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting.Kubernetes;
 
@@ -16,21 +16,21 @@ internal static class WellKnownMessages
         ["meta.v1.Time"] = bytes => ReadTime(bytes, "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         ["meta.v1.MicroTime"] = bytes => ReadTime(bytes, "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
         ["meta.v1.Duration"] = bytes => Duration(ReadNumbers(bytes)[1]),
-        ["meta.v1.FieldsV1"] = ReadJson,
-        ["runtime.RawExtension"] = ReadJson,
         ["intstr.IntOrString"] = ReadIntOrString,
     };
 
-    public static bool TryRead(string message, ByteString bytes, out JsonNode? value)
+    /// <param name="level">The depth of the message. Embedded objects continue from there.</param>
+    public static bool TryRead(string message, ByteString bytes, int level, out JsonNode? value)
     {
-        value = null;
-        if (!Readers.TryGetValue(message, out Func<ByteString, JsonNode?>? read))
+        if (message is "meta.v1.FieldsV1" or "runtime.RawExtension")
         {
-            return false;
+            value = ReadEmbedded(bytes, level);
+            return true;
         }
 
-        value = read(bytes);
-        return true;
+        bool isKnown = Readers.TryGetValue(message, out Func<ByteString, JsonNode?>? read);
+        value = read?.Invoke(bytes);
+        return isKnown;
     }
 
     private static JsonNode? ReadTime(ByteString bytes, string format)
@@ -73,22 +73,16 @@ internal static class WellKnownMessages
     private static string FormatNumber(decimal number) => number.ToString("0.#########", CultureInfo.InvariantCulture);
 
     // An embedded object is JSON or has its own envelope. Other content is shown in base64.
-    private static JsonNode? ReadJson(ByteString bytes)
+    private static JsonNode? ReadEmbedded(ByteString bytes, int level)
     {
         ByteString raw = ReadBytesField(bytes, 1);
-        if (raw.IsEmpty)
+        ValueBudget.Build(raw.Length);
+        if (KubernetesEnvelope.Open(raw.Memory) is { } inner)
         {
-            return null;
+            return new KubernetesObject(inner, level).Content;
         }
 
-        try
-        {
-            return JsonNode.Parse(raw.Span, documentOptions: new JsonDocumentOptions { MaxDepth = KubernetesObject.MaxLevels });
-        }
-        catch (JsonException)
-        {
-            return KubernetesEnvelope.Open(raw.Memory) is { } inner ? new KubernetesObject(inner).Content : raw.ToBase64();
-        }
+        return raw.IsEmpty ? null : ValueTrees.TryNode(raw.Span, level, out JsonNode? json) ? json : raw.ToBase64();
     }
 
     private static long[] ReadNumbers(ByteString bytes)

@@ -62,7 +62,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
             for (bool hasMore = true; hasMore && !collector.IsFull;)
             {
                 cancellation.ThrowIfCancellationRequested();
-                hasMore = await ReadAsync(answer, collector, slot);
+                hasMore = await ReadAsync(answer, collector, slot, cancellation);
                 if (!authorizer.IsCurrent(permissions))
                 {
                     throw new EtcdException(EtcdErrors.AuthOldRevision);
@@ -92,12 +92,25 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
     /// Reads for one time slice. False if the range has no more keys. Runs on the thread pool, because the caller may be the circuit of a page, which must stay
     /// responsive.
     /// </summary>
-    private async Task<bool> ReadAsync(RangeAnswer answer, HitCollector collector, LargeReadSlot slot)
+    private async Task<bool> ReadAsync(RangeAnswer answer, HitCollector collector, LargeReadSlot slot, CancellationToken cancellation)
     {
         await limiter.BeginTurnAsync(slot);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(slot.Cancellation, cancellation);
+        return await Task.Run(
+            async () =>
+            {
+                bool hasMore = ReadAndEndTurn(answer, collector);
+                await collector.MakeExcerptsAsync(either.Token);
+                return hasMore;
+            },
+            CancellationToken.None);
+    }
+
+    private bool ReadAndEndTurn(RangeAnswer answer, HitCollector collector)
+    {
         try
         {
-            return await Task.Run(() => reader.ReadOrStopNode(Read, (answer, collector)), slot.Cancellation);
+            return reader.ReadOrStopNode(Read, (answer, collector));
         }
         finally
         {
@@ -111,7 +124,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         while (work.Answer.MoveNext())
         {
             work.Answer.Read(work.Collector);
-            if (work.Collector.IsFull || time.GetElapsedTime(startedAt) >= TimeSlice)
+            if (work.Collector.IsFull || work.Collector.HoldsEnough || time.GetElapsedTime(startedAt) >= TimeSlice)
             {
                 return true;
             }
@@ -138,97 +151,5 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
             _hasReportedHits |= hasHits;
             return true;
         }
-    }
-}
-
-/// <summary>Collects matching keys: in the first pass by their names, in the second pass by their values.</summary>
-internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatcher matcher) : IKeyValueVisitor
-{
-    private List<FindHit> _hits = [];
-    private bool _looksAtValues;
-
-    /// <summary>Whether this is the second pass. That pass skips keys whose names match, because the first pass has found them.</summary>
-    public bool LooksAtValues
-    {
-        get => _looksAtValues;
-        set => (_looksAtValues, Searched) = (value, value == _looksAtValues ? Searched : 0);
-    }
-
-    /// <summary>Number of keys read in this pass.</summary>
-    public long Searched { get; private set; }
-
-    /// <summary>Number of matches of both passes.</summary>
-    public int Found { get; private set; }
-
-    public bool HasHits => _hits.Count > 0;
-
-    public bool IsFull => Found >= query.Limit;
-
-    public void Visit(in KeyValueView keyValue)
-    {
-        if (IsFull)
-        {
-            return;
-        }
-
-        Searched++;
-        if (LooksAtValues ? FindInValue(keyValue) : FindInName(keyValue))
-        {
-            Found++;
-        }
-    }
-
-    /// <summary>Returns the matches since the last call.</summary>
-    public IReadOnlyList<FindHit> Take()
-    {
-        List<FindHit> hits = _hits;
-        _hits = [];
-        return hits;
-    }
-
-    private bool FindInName(in KeyValueView keyValue)
-    {
-        if (names.Find(keyValue.Key) is not { } matches)
-        {
-            return false;
-        }
-
-        _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, matches, null));
-        return true;
-    }
-
-    private bool FindInValue(in KeyValueView keyValue)
-    {
-        if (IsHidden(keyValue.Key) || !matcher.TryFind(keyValue.Value, out TextMatch match))
-        {
-            return false;
-        }
-
-        FindExcerpt excerpt = match.Excerpt(query.ShowsEdgeSpaces);
-        if (query.InNames && names.Find(keyValue.Key) is not null)
-        {
-            return false;
-        }
-
-        if (query.ExcerptSource?.Invoke(keyValue.Key, keyValue.Value) is { } source)
-        {
-            excerpt = matcher.TryFind(source, out TextMatch shown) ? shown.Excerpt(query.ShowsEdgeSpaces) : FindExcerpt.Hidden;
-        }
-
-        _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, [], excerpt));
-        return true;
-    }
-
-    private bool IsHidden(ReadOnlySpan<byte> key)
-    {
-        foreach (byte[] prefix in query.HiddenValues)
-        {
-            if (key.StartsWith(prefix))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -29,6 +30,7 @@ internal sealed class PlanValues(IKeyValueService keys, Masks masks, BulkPlan pl
             _ => await _history.ReadAsync(planned.Key, plan.RestoredRevision ?? plan.Revision, call),
         };
 
-        return masks.OfPair(planned.Key, before, after, planned.Source, isReplacement: plan.Kind == RunKind.Replace);
+        return await Interpretation.RunAsync(
+            () => masks.OfPair(planned.Key, before, after, planned.Source, isReplacement: plan.Kind == RunKind.Replace), call.Cancellation);
     }
 }

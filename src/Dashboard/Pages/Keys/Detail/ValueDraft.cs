@@ -5,15 +5,15 @@ using WebEtcd.Logic.Formatting;
 namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 
 /// <summary>
-/// A value as editable text. Text keeps its line ends and its byte order mark; other values are edited in hex. JSON on a single line is indented for editing and
-/// saved on a single line again.
+/// A value as editable text. Text keeps its line ends and its byte order mark; other values are edited in hex. JSON on a single line is indented for editing, unless
+/// that makes it too long, and saved on a single line again.
 /// </summary>
 public sealed class ValueDraft
 {
-    /// <summary>
-    /// Maximum size of a value that is edited in hex, with three characters for each byte. Its text must fit into one message from the browser. Values that are
-    /// text can be twice as long.
-    /// </summary>
+    /// <summary>The largest text, also with its indentation.</summary>
+    public const int MaxTextBytes = 2 << 20;
+
+    /// <summary>The largest value that is edited in hex, with three characters for each byte.</summary>
     private const int MaxHexBytes = 1 << 20;
 
     private ValueFormat _format = ValueFormat.Text;
@@ -62,7 +62,7 @@ public sealed class ValueDraft
     private DraftSyntax Syntax => _cachedSyntax ??= ReadSyntax();
 
     /// <summary>Whether a value is small enough to be edited.</summary>
-    public static bool Fits(ReadOnlySpan<byte> value) => value.Length <= MaxHexBytes || (value.Length <= 2 * MaxHexBytes && KeyText.IsText(value));
+    public static bool Fits(ReadOnlySpan<byte> value) => value.Length <= MaxHexBytes || (value.Length <= MaxTextBytes && KeyText.IsText(value));
 
     public static ValueDraft Of(ReadOnlyMemory<byte> value)
     {
@@ -80,7 +80,7 @@ public sealed class ValueDraft
     {
         _cachedSyntax = null;
         _format = ValueText.Suggest(value);
-        _isToml = _format == ValueFormat.Toml && TomlText.Check(Encoding.UTF8.GetString(TextMarks.Strip(value).Span)) is null;
+        _isToml = _format == ValueFormat.Toml && DraftCheck.Of(Encoding.UTF8.GetString(TextMarks.Strip(value).Span), _format) is null;
         _hasComments = _format == ValueFormat.Json && CommentedJson.Is(TextMarks.Strip(value).Span);
         _textWithCarriageReturns = !IsHex && value.Span.Contains((byte)'\r') ? Encoding.UTF8.GetString(TextMarks.Strip(value).Span) : null;
         _hasOrderMark = !IsHex && TextMarks.HasOrderMark(value.Span);
@@ -99,7 +99,8 @@ public sealed class ValueDraft
         }
 
         string text = LineEnds.ToLineFeeds(Encoding.UTF8.GetString(TextMarks.Strip(value).Span));
-        return _isCompact && IsCompact(text, _isSpaced) ? JsonLayout.Expand(text) : text;
+        int maxCharacters = MaxTextBytes - (Encoding.UTF8.GetByteCount(text) - text.Length);
+        return (_isCompact && IsCompact(text, _isSpaced) ? JsonLayout.Expand(text, maxCharacters) : null) ?? text;
     }
 
     /// <summary>The bytes to save; null when the text is invalid hex.</summary>

@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Unicode;
+using Tomlyn.Parsing;
+using Tomlyn.Syntax;
+
+namespace WebEtcd.Logic.Values;
+
+#pragma warning disable RS0030 // The analyzer sends all other callers of these parsers here.
+
+/// <summary>
+/// Lets libraries build trees of values. A library cannot be interrupted, and a full heap or stack ends the process, so size and depth are
+/// checked first. Call it only within <see cref="Interpretation"/>.
+/// </summary>
+internal static class ValueTrees
+{
+    /// <summary>A document has a table with 12 bytes for each token, which grows by doubling.</summary>
+    private const int DocumentBytesPerToken = 24;
+
+    /// <summary>A node with its entry in its parent. A field has two tokens.</summary>
+    private const int NodeBytesPerToken = 80;
+    private const int TomlBytesPerCharacter = 200;
+
+    /// <summary>A Kubernetes object can embed thousands of values that are not JSON.</summary>
+    private const int StepsPerException = 2000;
+
+    private static readonly JsonDocumentOptions WithUniqueNames = new() { MaxDepth = ValueBudget.MaxDepth, AllowDuplicateProperties = false };
+
+    /// <summary>Parses JSON whose names and strings can all be read. Returns null if the value is not JSON.</summary>
+    /// <exception cref="InvalidDataException">An object repeats a name, or a string is not valid Unicode.</exception>
+    public static JsonDocument? Document(ReadOnlyMemory<byte> json)
+    {
+        try
+        {
+            return Admit(json.Span, ValueBudget.MaxDepth, DocumentBytesPerToken) ? JsonDocument.Parse(json, WithUniqueNames) : null;
+        }
+        catch (JsonException)
+        {
+            throw RepeatedName();
+        }
+    }
+
+    /// <summary>Like <see cref="Document"/>, but names may repeat.</summary>
+    public static JsonDocument? DocumentForLayout(ReadOnlyMemory<byte> json, int maxDepth) =>
+        Admit(json.Span, maxDepth, DocumentBytesPerToken) ? JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = maxDepth }) : null;
+
+    /// <summary>Like <see cref="Document"/>, for a tree that can be changed. Returns false if the value is not JSON.</summary>
+    /// <param name="level">The depth at which the value is embedded in another tree.</param>
+    public static bool TryNode(ReadOnlySpan<byte> json, int level, out JsonNode? node)
+    {
+        try
+        {
+            bool isJson = Admit(json, ValueBudget.MaxDepth - level, NodeBytesPerToken);
+            node = isJson ? JsonNode.Parse(json, documentOptions: WithUniqueNames) : null;
+            return isJson;
+        }
+        catch (JsonException)
+        {
+            throw RepeatedName();
+        }
+    }
+
+    /// <summary>Parses a text whose length the caller has limited. The parser limits its depth by itself.</summary>
+    public static DocumentSyntax Toml(string text)
+    {
+        ValueBudget.Hold((long)text.Length * TomlBytesPerCharacter);
+        return SyntaxParser.Parse(text);
+    }
+
+    /// <summary>Whether the current name or string has no escape for half of a character.</summary>
+    public static bool HasWholeCharacters(in Utf8JsonReader reader)
+    {
+        bool needsLow = false;
+        for (ReadOnlySpan<byte> rest = reader.ValueIsEscaped ? reader.ValueSpan : []; !rest.IsEmpty;)
+        {
+            int length = rest is [(byte)'\\', (byte)'u', ..] ? 6 : rest[0] == '\\' ? 2 : 1;
+            bool isHalf = length == 6 && rest[2] is (byte)'d' or (byte)'D' && rest[3] >= '8';
+            bool isLow = isHalf && (rest[3] | 0x20) >= 'c';
+            if (isLow != needsLow)
+            {
+                return false;
+            }
+
+            needsLow = isHalf && !isLow;
+            rest = rest[length..];
+        }
+
+        return !needsLow;
+    }
+
+    private static InvalidDataException RepeatedName() => new("An object repeats a name.");
+
+    /// <summary>Reads the whole value without a tree, and charges the tree to the budget. Returns false if it is not JSON.</summary>
+    private static bool Admit(ReadOnlySpan<byte> json, int maxDepth, int bytesPerToken)
+    {
+        Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
+        long tokens = 0;
+        int depth = 0;
+        bool isUnicode = Utf8.IsValid(json);
+        try
+        {
+            for (; reader.Read(); tokens++)
+            {
+                depth = reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray ? Math.Max(depth, reader.CurrentDepth + 1) : depth;
+                isUnicode &= HasWholeCharacters(reader);
+            }
+        }
+        catch (JsonException)
+        {
+            ValueBudget.Step(StepsPerException);
+            return false;
+        }
+
+        ValueBudget.Step(json.Length);
+        ValueBudget.RequireDepth(depth, maxDepth);
+        ValueBudget.Build((tokens * bytesPerToken) + json.Length);
+        return isUnicode ? true : throw new InvalidDataException("A string is not valid Unicode.");
+    }
+}

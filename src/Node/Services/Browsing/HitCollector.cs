@@ -1,0 +1,127 @@
+using WebEtcd.Logic.Values;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Node.Services.Browsing;
+
+/// <summary>Collects matching keys: in the first pass by their names, in the second pass by their values.</summary>
+internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatcher matcher) : IKeyValueVisitor
+{
+    /// <summary>A read ends after the piece that exceeds this. Only the last value of a piece can be large.</summary>
+    private const int MaxHeldBytes = 64 * 1024;
+
+    // The values that wait for their excerpts, with the positions of their hits.
+    private readonly Queue<(int Hit, byte[] Value)> _held = [];
+    private long _heldBytes;
+    private List<FindHit> _hits = [];
+    private bool _looksAtValues;
+
+    /// <summary>Whether this is the second pass. That pass skips keys whose names match, because the first pass has found them.</summary>
+    public bool LooksAtValues
+    {
+        get => _looksAtValues;
+        set => (_looksAtValues, Searched) = (value, value == _looksAtValues ? Searched : 0);
+    }
+
+    /// <summary>Number of keys read in this pass.</summary>
+    public long Searched { get; private set; }
+
+    /// <summary>Number of matches of both passes.</summary>
+    public int Found { get; private set; }
+
+    public bool HasHits => _hits.Count > 0;
+
+    public bool IsFull => Found >= query.Limit;
+
+    /// <summary>Whether <see cref="MakeExcerptsAsync"/> must run before further values are read.</summary>
+    public bool HoldsEnough => _heldBytes > MaxHeldBytes;
+
+    public void Visit(in KeyValueView keyValue)
+    {
+        if (IsFull)
+        {
+            return;
+        }
+
+        Searched++;
+        if (LooksAtValues ? FindInValue(keyValue) : FindInName(keyValue))
+        {
+            Found++;
+        }
+    }
+
+    /// <summary>Takes the excerpts from the query's source. That can take long, so call it without a turn for large reads.</summary>
+    public async ValueTask MakeExcerptsAsync(CancellationToken cancellation)
+    {
+        while (_held.TryDequeue(out (int Hit, byte[] Value) next))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            FindHit hit = _hits[next.Hit];
+            byte[] value = next.Value;
+            if (await Interpretation.RunAsync(() => query.ExcerptSource!(hit.Key, value), cancellation) is { } source)
+            {
+                _hits[next.Hit] = hit with { Excerpt = ExcerptOf(source) };
+            }
+        }
+
+        _heldBytes = 0;
+    }
+
+    /// <summary>Returns the matches since the last call.</summary>
+    public IReadOnlyList<FindHit> Take()
+    {
+        List<FindHit> hits = _hits;
+        _hits = [];
+        return hits;
+    }
+
+    private FindExcerpt ExcerptOf(byte[] source) =>
+        matcher.TryFind(source, out TextMatch shown) ? shown.Excerpt(query.ShowsEdgeSpaces) : FindExcerpt.Hidden;
+
+    private bool FindInName(in KeyValueView keyValue)
+    {
+        if (names.Find(keyValue.Key) is not { } matches)
+        {
+            return false;
+        }
+
+        _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, matches, null));
+        return true;
+    }
+
+    private bool FindInValue(in KeyValueView keyValue)
+    {
+        if (IsHidden(keyValue.Key) || !matcher.TryFind(keyValue.Value, out TextMatch match))
+        {
+            return false;
+        }
+
+        FindExcerpt excerpt = match.Excerpt(query.ShowsEdgeSpaces);
+        if (query.InNames && names.Find(keyValue.Key) is not null)
+        {
+            return false;
+        }
+
+        if (query.ExcerptSource is not null)
+        {
+            _held.Enqueue((_hits.Count, keyValue.Value.ToArray()));
+            _heldBytes += keyValue.Value.Length;
+        }
+
+        _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, [], excerpt));
+        return true;
+    }
+
+    private bool IsHidden(ReadOnlySpan<byte> key)
+    {
+        foreach (byte[] prefix in query.HiddenValues)
+        {
+            if (key.StartsWith(prefix))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
