@@ -247,6 +247,21 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
+    public async Task An_export_without_memory_for_its_text_names_the_zip_format()
+    {
+        await SendAsync("PUT", "keys/app/a", "1");
+        MemoryBudget budget = _node.Get<MemoryBudget>();
+        budget.Responses.Take(2 * budget.HeapBytes);
+        Answer refused = await SendAsync("GET", "export/app?format=yaml");
+        Assert.Equal((400, "bad_file"), (refused.Status, refused["code"]));
+        Assert.Contains("zip format", refused["detail"], StringComparison.Ordinal);
+        Assert.Equal(200, (await SendAsync("GET", "export/app?format=zip")).Status);
+        budget.Responses.Release(2 * budget.HeapBytes);
+        Assert.Equal("app:\n  a: \"1\"\n", (await SendAsync("GET", "export/app?format=yaml")).Text);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task Export_and_import_have_the_rights_of_the_caller()
     {
         await SendAsync("PUT", "keys/private/a", "hidden");

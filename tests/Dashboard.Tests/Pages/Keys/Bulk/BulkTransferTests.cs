@@ -1,10 +1,12 @@
 using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.JSInterop;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Files;
+using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Bulk;
 
@@ -108,6 +110,19 @@ public sealed class BulkTransferTests : IAsyncDisposable
         Assert.Equal(["1 to change", "1 unchanged"], page.FindAll(".bulk__fates button").Select(button => button.TextContent));
         string? chosen = page.Find("select[name=bulk-from]").GetAttribute("value");
         Assert.Equal("Replace /mail/ with /post/", page.Find($"select[name=bulk-from] option[value='{chosen}']").TextContent);
+    }
+
+    [Fact]
+    public void An_export_without_memory_for_its_text_names_the_zip_format()
+    {
+        IRenderedComponent<KeysPage> page = _from.Open<KeysPage>("/ui/keys?prefix=/mail/");
+        Choose(page, "Export as…");
+        page.WaitForElement(".bulk__form", DashboardContext.Patience);
+        MemoryBudget budget = _from.Services.GetRequiredService<MemoryBudget>();
+        budget.Responses.Take(2 * budget.HeapBytes);
+        page.Find(".bulk__form").Submit();
+        Assert.Contains("zip format", page.WaitForElement(".bulk .notice", DashboardContext.Patience).TextContent, StringComparison.Ordinal);
+        Assert.Empty(_from.JSInterop.Invocations["webetcdKeys.save"]);
     }
 
     public async ValueTask DisposeAsync()
