@@ -41,10 +41,7 @@ internal sealed class PagedList(string prefix, int pageSize)
             last = keyValue;
         }
 
-        if (!last.IsEmpty)
-        {
-            Request.Key = ByteString.CopyFrom([.. ProtoScan.Bytes(last, KeyValue.KeyFieldNumber), 0]);
-        }
+        Request.Key = ByteString.CopyFrom([.. ProtoScan.Bytes(last, KeyValue.KeyFieldNumber), 0]);
     }
 
     /// <summary>Checks the page that was read. Returns whether another one follows.</summary>

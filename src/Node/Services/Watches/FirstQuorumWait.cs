@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Services.Watches;
 internal sealed class FirstQuorumWait(
     EtcdStateMachine machine, ulong memberId, ConsensusState state, ReadIndexCoordinator reads, Func<ulong, bool> reportsLeader, TimeProvider time)
 {
-    public static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Whether this is an initial member without the cluster's state that sees no leader.</summary>
     public bool IsPending => !state.ClusterState.HasState

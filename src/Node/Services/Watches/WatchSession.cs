@@ -108,7 +108,7 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
             await Task.Delay(BacklogPollInterval, cancellation);
         }
 
-        if (request.CreateRequest is not null && _context.WaitsForFirstQuorum && _firstQuorum.IsPending)
+        if (_context.WaitsForFirstQuorum && _firstQuorum.IsPending)
         {
             await _firstQuorum.WaitAsync(() => _queue.IsCompleted, cancellation);
             if (_queue.IsCompleted)
