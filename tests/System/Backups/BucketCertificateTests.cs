@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -28,13 +29,23 @@ public sealed class BucketCertificateTests : FlagTest
         using TestAuthority authority = new(Files.Root);
         await using WebApplication store = await StartStoreAsync(
             authority.Issue("store", TimeSpan.FromHours(validHours), "store.example.test", hasAddress));
-        ServerProgram program = StartedBy("env", [.. s_keys, $"SSL_CERT_FILE={(trustsAuthority ? authority.File : "/dev/null")}"]);
 
-        CommandRun run = await CommandRun.OfAsync(
-            program.File, [.. program.FirstArguments, "snapshot", "list", "s3://bucket", "--s3-endpoint", store.Urls.Single()]);
+        string errors = await ListAsync(store, trustsAuthority ? authority.File : "/dev/null");
 
-        AssertHas(cause, run.Errors);
-        AssertLacks("Signature", run.Errors);
+        AssertHas(cause, errors);
+        AssertLacks("Signature", errors);
+    }
+
+    [Fact]
+    public async Task A_self_signed_certificate_is_not_from_a_trusted_CA()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 certificate = new CertificateRequest("CN=store", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        await using WebApplication store = await StartStoreAsync(new TestCertificate(
+            WriteFile("store.pem", certificate.ExportCertificatePem()), WriteFile("store.key", key.ExportPkcs8PrivateKeyPem()), []));
+
+        AssertHas(Untrusted, await ListAsync(store, "/dev/null"));
     }
 
     [Fact]
@@ -56,6 +67,15 @@ public sealed class BucketCertificateTests : FlagTest
 
         AssertHas("SSL_CERT_FILE", node.Output);
         AssertHas("SSL_CERT_FILE", report);
+    }
+
+    /// <summary>Returns the errors of <c>snapshot list</c>.</summary>
+    private static async Task<string> ListAsync(WebApplication store, string trustedFile)
+    {
+        ServerProgram program = StartedBy("env", [.. s_keys, $"SSL_CERT_FILE={trustedFile}"]);
+        CommandRun run = await CommandRun.OfAsync(
+            program.File, [.. program.FirstArguments, "snapshot", "list", "s3://bucket", "--s3-endpoint", store.Urls.Single()]);
+        return run.Errors;
     }
 
     private static async Task<WebApplication> StartStoreAsync(TestCertificate files)

@@ -142,11 +142,9 @@ internal sealed partial class ScheduledBackups(
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
             // Otherwise the log would be silent about a wrong backup location until the first attempt, which is minutes later.
-            problem ??= BackupPlanner.ReasonOf(error);
-            if (!hasAttempted && planner.State.Problem is null)
-            {
-                ListingFailed(logger, problem);
-            }
+            string reason = BackupPlanner.ReasonOf(error);
+            ListingFailed(logger, reason);
+            problem ??= reason;
         }
 
         if (hasAttempted)
