@@ -11,6 +11,7 @@ using WebEtcd.Dashboard.Security;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Downloads;
 
@@ -22,12 +23,15 @@ internal static class ValueEndpoint
     private static async Task SendAsync(HttpContext http)
     {
         CancellationToken aborted = http.RequestAborted;
-        byte[] key = KeyText.Parse(http.Request.Query["key"]);
+        string name = http.Request.Query["key"].ToString();
         _ = long.TryParse(http.Request.Query["rev"], NumberStyles.None, CultureInfo.InvariantCulture, out long revision);
         try
         {
             var user = PageUser.Of(http);
             PageServices services = http.RequestServices.GetRequiredService<PageServices>();
+            byte[]? longKey = LongKeys.HasMark(name) ? await LongKeys.FindAsync(name, services.Get<IChangeLogService>(), user.Call(aborted)) : null;
+            byte[] key = KeyText.Parse(name);
+            GC.KeepAlive(longKey);
             if (services.Masks.IsMasked(key))
             {
                 throw new EtcdException(Masks.Refusal);

@@ -28,11 +28,14 @@ public sealed record AccessAddress(AccessTab Tab, string? Name, bool IsAdding, R
     public string Link => PageLinks.With(
         PageLinks.Users,
         ("show", Tab == AccessTab.Users ? null : Tab.ToString().ToLowerInvariant()),
-        ("name", Name),
+        ("name", Name is null ? null : NameText.InLink(Name)),
         ("new", IsAdding ? "1" : null),
         ("kind", Range is { } range ? RangeChoice.Word(range.Kind) : null),
         ("key", Range?.Key),
         ("end", Range?.End));
+
+    /// <summary>Whether this is the open user or role. A link has only the start and the hash of a long name.</summary>
+    public bool Names(string name) => Name is not null && (name == Name || NameText.InLink(name) == Name);
 
     public AccessAddress Open(string? name) => new(Tab, name, false, null);
 

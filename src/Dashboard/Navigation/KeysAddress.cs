@@ -13,6 +13,12 @@ namespace WebEtcd.Dashboard.Navigation;
 /// <param name="Creating">The form for a new key is open.</param>
 public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor, byte[]? Key, ValueFormat? Format, bool Creating)
 {
+    /// <summary>Each link of a trail repeats the parts before it, so a whole trail grows with the product of its length and its depth.</summary>
+    private const int MaxTrailSize = 512 * 1024;
+
+    /// <summary>A larger trail keeps this many parts at each end.</summary>
+    private const int KeptTrailParts = 4;
+
     /// <summary>The versions of the key that are compared; null if the current value is shown.</summary>
     public VersionChoice? Versions { get; init; }
 
@@ -60,16 +66,15 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
     /// <summary>Returns the folders from the root to the open folder. A leading slash belongs to the first name, as in a path.</summary>
     public IReadOnlyList<(string Name, byte[] Prefix)> Trail()
     {
-        List<(string, byte[])> trail = [("All keys", [])];
         byte[] folder = Folder;
-        int start = 0;
-        for (int i = 0; i < folder.Length; i++)
+        int[] ends = [0, .. Enumerable.Range(1, folder.Length).Where(end => folder[end - 1] == '/' && (end > 1 || folder.Length == 1))];
+        int lastSkipped = (long)(ends.Length - 1) * folder.Length > MaxTrailSize ? ends.Length - 1 - KeptTrailParts : 0;
+        List<(string, byte[])> trail = [("All keys", [])];
+        for (int part = 1; part < ends.Length; part++)
         {
-            if (folder[i] == (byte)'/' && (i > 0 || folder.Length == 1))
-            {
-                trail.Add((KeyText.Format(folder.AsSpan(start, i + 1 - start)), folder[..(i + 1)]));
-                start = i + 1;
-            }
+            bool skips = part > KeptTrailParts && part < lastSkipped;
+            part = skips ? lastSkipped : part;
+            trail.Add((skips ? "…/" : KeyText.Format(folder.AsSpan(ends[part - 1]..ends[part])), folder[..ends[part]]));
         }
 
         return trail;
@@ -82,7 +87,7 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
         Revision = query.Number("rev", Revision),
         Find = FindChoice.Bind(query, Find),
         Order = query.Value("sort", Order, RowOrder.Parse, order => order.ToString()),
-        Cursor = query.OptionalText("from", Cursor),
+        Cursor = query.Value("from", Cursor, PageCursor.FromLink, PageCursor.ToLink),
         Key = query.OptionalKey("key", Key),
         Format = query.Choice("as", Format),
         Versions = query.Value("versions", Versions, VersionChoice.Parse, versions => versions?.ToString()),

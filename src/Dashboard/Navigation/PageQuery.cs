@@ -18,6 +18,9 @@ internal sealed class PageQuery
 
     private PageQuery(Dictionary<string, StringValues>? parsedParameters) => _parsedParameters = parsedParameters;
 
+    /// <summary>The first value of each parameter of an address that was read.</summary>
+    public IEnumerable<string> Values => _parsedParameters?.Values.Select(static values => values[0] ?? "") ?? [];
+
     /// <param name="address">Absolute or relative, with or without a query.</param>
     public static PageQuery Of(string address)
     {
@@ -95,6 +98,13 @@ internal static class PageCursor
 {
     /// <summary>Converts a cursor to text; null if there is no next page.</summary>
     public static string? Encode(byte[]? cursor) => cursor is null ? null : Base64Url.EncodeToString(cursor);
+
+    /// <summary>Shortens a long cursor like a key. Without its last byte, it is the start of a key, so the mark can be resolved.</summary>
+    public static string? ToLink(string? cursor) => Decode(cursor) is { Length: > LongKeys.MaxWholeBytes + 1 } bytes
+        ? KeyText.Format(bytes[..^1]) + KeyText.Format(bytes[^1..])
+        : cursor;
+
+    public static string? FromLink(string? text) => string.IsNullOrEmpty(text) ? null : LongKeys.HasMark(text) ? Encode(KeyText.Parse(text)) : text;
 
     /// <summary>Converts text to a cursor; null if the text is missing or invalid.</summary>
     public static byte[]? Decode(string? cursor)

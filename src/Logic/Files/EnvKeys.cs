@@ -24,7 +24,7 @@ internal static partial class EnvKeys
     {
         if (folder.Length > 0)
         {
-            text.Append($"{FolderMark}{KeyText.Format(folder)}\n");
+            text.Append($"{FolderMark}{KeyText.Whole(folder)}\n");
         }
 
         foreach (NamedValue value in values)

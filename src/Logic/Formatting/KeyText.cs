@@ -7,12 +7,26 @@ namespace WebEtcd.Logic.Formatting;
 
 /// <summary>
 /// Converts keys, which are bytes, to text for pages and addresses, and back. UTF-8 text stays as it is; backslashes, control characters and bytes that are not
-/// UTF-8 are escaped. Every key has exactly one text, and every valid text exactly one key.
+/// UTF-8 are escaped. Every key has exactly one text, and every valid text exactly one key. The text of a long key is cut: see <see cref="LongKeys"/>.
 /// </summary>
 internal static class KeyText
 {
-    public static string Format(ReadOnlySpan<byte> key)
+    /// <summary>Only an address can lead back from the text of a long key. For a field or a script, pass the key as an array.</summary>
+    public static string Format(ReadOnlySpan<byte> key) =>
+        key.Length <= LongKeys.MaxWholeBytes ? Whole(key) : Whole(key[..LongKeys.StartOf(key)]) + LongKeys.MarkOf(key);
+
+    /// <summary>The text of a long key can be parsed as long as the caller keeps this array.</summary>
+    public static string Format(byte[]? key) =>
+        key is not { Length: > LongKeys.MaxWholeBytes } ? Whole(key) : Whole(key.AsSpan(0, LongKeys.StartOf(key))) + LongKeys.Remember(key);
+
+    /// <summary>Returns a text without a mark, for files and the clipboard.</summary>
+    public static string Whole(ReadOnlySpan<byte> key)
     {
+        if (!key.ContainsAnyExceptInRange((byte)' ', (byte)'~') && !key.Contains((byte)'\\'))
+        {
+            return Encoding.ASCII.GetString(key);
+        }
+
         StringBuilder text = new(key.Length);
         while (!key.IsEmpty)
         {
@@ -37,6 +51,9 @@ internal static class KeyText
     {
         problem = null;
         using MemoryStream bytes = new(text.Length);
+
+        // A second mark is refused, because each one can stand for a megabyte.
+        bool hasMark = false;
         for (int i = 0; i < text.Length;)
         {
             if (text[i] != '\\')
@@ -45,6 +62,20 @@ internal static class KeyText
                 end = end < 0 ? text.Length : end;
                 bytes.Write(Encoding.UTF8.GetBytes(text[i..end]));
                 i = end;
+                continue;
+            }
+
+            if (LongKeys.MarkAt(text, i) is { } mark)
+            {
+                if (hasMark || LongKeys.Recall(mark) is not { } key)
+                {
+                    problem = $"The shortened name at position {i + 1} is not known. Open its key or folder again.";
+                    return null;
+                }
+
+                bytes.Write(key.AsSpan(LongKeys.StartOf(key)));
+                hasMark = true;
+                i += mark.Length;
                 continue;
             }
 

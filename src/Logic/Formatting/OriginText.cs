@@ -5,7 +5,7 @@ namespace WebEtcd.Logic.Formatting;
 /// <summary>Describes who made a change, and from where.</summary>
 internal static class OriginText
 {
-    public static string Who(ChangeOrigin origin) => origin.User.Length > 0 ? origin.User : origin.Way switch
+    public static string Who(ChangeOrigin origin) => origin.User.Length > 0 ? NameText.Of(origin.User) : origin.Way switch
     {
         ChangeSource.LeaseExpiry => "lease expiry",
         ChangeSource.Server => "the server",
@@ -18,7 +18,7 @@ internal static class OriginText
     /// <summary>The user as the subject of a sentence; "Someone" for a change without a user.</summary>
     public static string Person(ChangeOrigin? origin) => origin switch
     {
-        { User.Length: > 0 } => origin.User,
+        { User.Length: > 0 } => NameText.Of(origin.User),
         { Way: ChangeSource.LeaseExpiry } => "The expiry of its lease",
         _ => "Someone",
     };

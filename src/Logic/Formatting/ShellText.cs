@@ -17,7 +17,7 @@ internal static partial class ShellText
         // Bytes that pages show as an escape, such as a line break, are escaped for the shell too.
         string text = Encoding.UTF8.GetString(bytes);
         return SafeCharacters().IsMatch(text) ? text
-            : KeyText.Format(bytes) == text.Replace(@"\", @"\\", StringComparison.Ordinal) ? $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'"
+            : KeyText.Whole(bytes) == text.Replace(@"\", @"\\", StringComparison.Ordinal) ? $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'"
             : Escape(bytes);
     }
 

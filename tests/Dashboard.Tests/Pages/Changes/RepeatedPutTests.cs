@@ -94,7 +94,7 @@ public sealed class RepeatedPutTests : IAsyncDisposable
         string large = new('x', 1024 * 1024);
         Put("web", large, large, large, large, large, large);
         IRenderedComponent<ChangesPage> page = Open("");
-        Assert.Equal(["3 updates web", "update web", "update web", "create web"], Texts(page, ".change__key"));
+        page.WaitForAssertion(() => Assert.Equal(["3 updates web", "update web", "update web", "create web"], Texts(page, ".change__key")));
         Assert.Single(page.FindAll(".change__same"));
     }
 

@@ -13,6 +13,9 @@ internal sealed class FolderTree(IKeyBrowserService browser)
     // Maximum number of requests to find the subfolders of one folder. Each request searches some thousand keys.
     private const int MaxPages = 20;
 
+    // The tree is read and rendered by recursion. The table shows deeper folders.
+    private const int MaxOpenedLevels = 64;
+
     private readonly HashSet<string> _openedFolders = new(StringComparer.Ordinal);
     private readonly HashSet<string> _closedFolders = new(StringComparer.Ordinal);
     private long _revision;
@@ -24,15 +27,14 @@ internal sealed class FolderTree(IKeyBrowserService browser)
     {
         _revision = revision;
         TreeFolder root = new("All keys", [], 0, false);
-        await OpenAsync(root, folder, call);
+        await OpenAsync(root, folder, level: 0, call);
         Root = root;
     }
 
     /// <summary>Lets the tree show the path to a folder, also where the user has closed it.</summary>
     public void Reveal(byte[] folder)
     {
-        string name = KeyText.Format(folder);
-        _closedFolders.RemoveWhere(closed => name.Length > closed.Length && name.StartsWith(closed, StringComparison.Ordinal));
+        _closedFolders.RemoveWhere(closed => KeyText.Parse(closed) is var start && folder.Length > start.Length && folder.StartsWith(start));
     }
 
     /// <summary>Opens or closes a folder for the user.</summary>
@@ -48,7 +50,7 @@ internal sealed class FolderTree(IKeyBrowserService browser)
         }
     }
 
-    private async Task OpenAsync(TreeFolder folder, byte[] path, CallContext call)
+    private async Task OpenAsync(TreeFolder folder, byte[] path, int level, CallContext call)
     {
         folder.IsOpen = true;
         await ReadAsync(folder, call);
@@ -57,9 +59,9 @@ internal sealed class FolderTree(IKeyBrowserService browser)
         {
             string name = KeyText.Format(subfolder.Prefix);
             bool isOnPath = path.Length > subfolder.Prefix.Length && path.AsSpan().StartsWith(subfolder.Prefix);
-            if (_openedFolders.Contains(name) || (isOnPath && !_closedFolders.Contains(name)))
+            if (_openedFolders.Contains(name) || (isOnPath && level < MaxOpenedLevels && !_closedFolders.Contains(name)))
             {
-                await OpenAsync(subfolder, path, call);
+                await OpenAsync(subfolder, path, level + 1, call);
             }
         }
     }
