@@ -16,7 +16,7 @@ internal static class LineMatches
     /// <param name="isComplete">False if the texts have too many differences. Then only their common start and end are matched.</param>
     public static int[] Of(TextLines before, TextLines after, out bool isComplete)
     {
-        (TextLines left, TextLines right) = WithoutCommonEnds(before, after);
+        (TextLines left, TextLines right) = TextLines.WithoutCommonEnds(before, after);
         int[] matches = new int[before.Count];
         for (int i = 0; i < matches.Length; i++)
         {
@@ -32,24 +32,6 @@ internal static class LineMatches
     {
         ValueBudget.Hold(4L * (text?.Length ?? 0));
         return TextLines.Of(text);
-    }
-
-    /// <summary>Removes the equal lines at the start and at the end.</summary>
-    public static (TextLines Left, TextLines Right) WithoutCommonEnds(TextLines left, TextLines right)
-    {
-        int head = 0;
-        while (head < left.Count && head < right.Count && left[head].SequenceEqual(right[head]))
-        {
-            head++;
-        }
-
-        int tail = 0;
-        while (tail < left.Count - head && tail < right.Count - head && left[^(tail + 1)].SequenceEqual(right[^(tail + 1)]))
-        {
-            tail++;
-        }
-
-        return (left[head..^tail], right[head..^tail]);
     }
 
     private static bool TryMatch(TextLines left, TextLines right, int[] matches)

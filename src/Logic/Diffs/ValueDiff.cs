@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Diffs;
 
@@ -68,7 +69,7 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
             return new DiffBrief(null, texts.Note, HasMore: false);
         }
 
-        (TextLines removed, TextLines added) = LineMatches.WithoutCommonEnds(TextLines.Of(old), TextLines.Of(now));
+        (TextLines removed, TextLines added) = TextLines.WithoutCommonEnds(TextLines.Of(old), TextLines.Of(now));
         (removed, added) = WithoutSideEffects(removed, added, old, now);
         return OfFirstLines(removed, added, old, now);
     }

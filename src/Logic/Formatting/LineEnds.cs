@@ -1,5 +1,5 @@
 using System.Text;
-using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -15,7 +15,7 @@ internal static class LineEnds
         string[] oldEnds = EndsOf(original, old.Count);
         KeyValuePair<string, int>[] counts = [.. oldEnds.SkipLast(1).CountBy(end => end)];
         string usualEnd = counts.Length == 0 ? "\n" : counts.MaxBy(count => count.Value).Key;
-        (TextLines removed, TextLines added) = LineMatches.WithoutCommonEnds(old, lines);
+        (TextLines removed, TextLines added) = TextLines.WithoutCommonEnds(old, lines);
         Dictionary<string, string> endsByText = new(StringComparer.Ordinal);
         for (int i = 0; i < removed.Count && counts.Length > 1; i++)
         {

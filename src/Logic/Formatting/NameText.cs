@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -9,7 +10,7 @@ internal static class NameText
     private const int StartCharacters = 256;
     private const int HashBytes = 16;
 
-    public static string Of(string name) => name.Length <= LongKeys.MaxWholeBytes ? name : ShownText.Start(name, StartCharacters);
+    public static string Of(string name) => name.Length <= LongKeys.MaxWholeBytes ? name : CutText.Of(name, StartCharacters);
 
     /// <summary>Like <see cref="Of"/>, but different names get different texts.</summary>
     public static string InLink(string name) => name.Length <= LongKeys.MaxWholeBytes

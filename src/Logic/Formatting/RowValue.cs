@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -22,5 +23,5 @@ internal static class RowValue
         return body.Length > MaxObjectLines ? text + " …" : text;
     }
 
-    private static string Shorten(string line) => ShownText.Start(ShownText.Of(line), MaxLineCharacters);
+    private static string Shorten(string line) => CutText.Of(ShownText.Of(line), MaxLineCharacters);
 }

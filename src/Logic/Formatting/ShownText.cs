@@ -9,10 +9,6 @@ internal static partial class ShownText
     /// <summary>Shows secrets as dots, and names the characters that would reorder the text after them.</summary>
     public static string Of(string text) => DirectionOverride().Replace(HiddenValue.WithoutHashes(text), Name);
 
-    /// <summary>Cuts a longer text between two characters, and ends it with an ellipsis.</summary>
-    public static string Start(string text, int maxLength) =>
-        text.Length <= maxLength ? text : text[..(char.IsLowSurrogate(text[maxLength]) ? maxLength - 1 : maxLength)] + "…";
-
     private static string Name(Match character) => string.Create(CultureInfo.InvariantCulture, $"<U+{(int)character.ValueSpan[0]:X4}>");
 
     [GeneratedRegex(@"[\u202A-\u202E\u2066-\u2069]")]

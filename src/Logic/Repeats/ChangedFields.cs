@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Repeats;
@@ -50,7 +49,7 @@ internal sealed class FieldPath
 
     /// <summary>For example <c>status.conditions[].lastHeartbeatTime</c>. Names that no page shows whole are cut.</summary>
     public override string ToString() =>
-        string.Concat(Names.Select(static (name, i) => (i == 0 || name == Item ? "" : ".") + ShownText.Start(name, Repeat.MaxNameLength + 1)));
+        string.Concat(Names.Select(static (name, i) => (i == 0 || name == Item ? "" : ".") + CutText.Of(name, Repeat.MaxNameLength + 1)));
 }
 
 /// <summary>Finds the fields in which versions of a JSON object differ.</summary>

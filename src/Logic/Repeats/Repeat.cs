@@ -75,5 +75,5 @@ public sealed record Repeat(int Versions, bool IsUnchanged)
         return text.Span.TrimStart(" \t\r\n"u8) is [(byte)'{', ..] ? ValueTrees.Document(text) : null;
     }
 
-    private static string Shorten(string name) => ShownText.Start(name, MaxNameLength);
+    private static string Shorten(string name) => CutText.Of(name, MaxNameLength);
 }

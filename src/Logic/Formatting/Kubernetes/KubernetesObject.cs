@@ -154,7 +154,7 @@ internal sealed class KubernetesObject
         {
             IEnumerable<string> parts = _path.Select(static part => part.Name is null
                 ? $"[{part.Index}]"
-                : "." + ShownText.Start(part.Name, MaxListedNameLength));
+                : "." + CutText.Of(part.Name, MaxListedNameLength));
             _unknown.Add($"{string.Concat(parts)[1..]}: field {number}, {input.Position - start} bytes");
         }
     }

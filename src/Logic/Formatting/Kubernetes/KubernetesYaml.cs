@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
-using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting.Kubernetes;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting.Kubernetes;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Tests.Formatting.Kubernetes;
 

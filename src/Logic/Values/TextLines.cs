@@ -1,4 +1,4 @@
-namespace WebEtcd.Logic.Diffs;
+namespace WebEtcd.Logic.Values;
 
 /// <summary>Consecutive lines of a text. Each line takes four bytes here; as a string of its own, a short line would take ten times as much.</summary>
 internal readonly struct TextLines
@@ -31,6 +31,24 @@ internal readonly struct TextLines
         }
 
         return new TextLines(text ?? "", starts, 0, count);
+    }
+
+    /// <summary>Removes the equal lines at the start and at the end.</summary>
+    public static (TextLines Left, TextLines Right) WithoutCommonEnds(TextLines left, TextLines right)
+    {
+        int head = 0;
+        while (head < left.Count && head < right.Count && left[head].SequenceEqual(right[head]))
+        {
+            head++;
+        }
+
+        int tail = 0;
+        while (tail < left.Count - head && tail < right.Count - head && left[^(tail + 1)].SequenceEqual(right[^(tail + 1)]))
+        {
+            tail++;
+        }
+
+        return (left[head..^tail], right[head..^tail]);
     }
 
     public TextLines Slice(int start, int length) => new(_text, _starts, Offset + start, length);

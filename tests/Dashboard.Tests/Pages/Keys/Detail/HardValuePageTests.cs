@@ -1,0 +1,50 @@
+using System.Text;
+using Bunit;
+using Google.Protobuf;
+using WebEtcd.Dashboard.Controls;
+using WebEtcd.Dashboard.Pages.Keys.Detail;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Formatting;
+using WebEtcd.Shared.Protos;
+
+namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;
+
+public sealed class HardValuePageTests
+{
+    [Theory]
+    [InlineData("repeating", ValueFormat.Kubernetes)]
+    [InlineData("deep", ValueFormat.Kubernetes)]
+    [InlineData("deep", ValueFormat.Text)]
+    public async Task The_viewer_asks_before_it_shows_a_secret_plainly(string name, ValueFormat format)
+    {
+        await using DashboardContext context = new();
+        IRenderedComponent<ValueView> view = context.Render<ValueView>(
+            parameters => parameters.Add(p => p.Value, HardValues.Secrets[name](1)).Add(p => p.Format, format));
+        Assert.Contains(format == ValueFormat.Text ? "Its values are hidden." : "hidden because it is a Secret", view.Markup);
+        Assert.DoesNotContain(HardValues.SecretInBase64, view.Markup);
+        await view.Find(".notice button").ClickAsync();
+        Assert.Contains(HardValues.SecretInBase64, view.Find("pre").TextContent);
+    }
+
+    [Theory]
+    [InlineData("nested-envelopes", true)]
+    [InlineData("repeated-name", false)]
+    [InlineData("deep-small-json", false)]
+    public void An_object_beyond_the_budget_stays_read_only_and_a_damaged_one_can_be_repaired(string name, bool isManaged) =>
+        Assert.Equal(isManaged, ValueInfo.Of(new KeyValue { Value = ByteString.CopyFrom(HardValues.Crafted[name](1)) }).IsManaged);
+
+    [Theory]
+    [InlineData("a", 0, true)]
+    [InlineData("a", 1, false)]
+    [InlineData("é", 0, true)]
+    [InlineData("é", 1, false)]
+    public void The_editor_indents_only_within_its_limit(string letter, int excess, bool isIndented)
+    {
+        // Two brackets, two quotes, two line breaks and two spaces.
+        string content = HardValues.Repeat(letter, (ValueDraft.MaxTextBytes - 8) / Encoding.UTF8.GetByteCount(letter)) + new string('a', excess);
+        byte[] value = Encoding.UTF8.GetBytes($"[\"{content}\"]");
+        var draft = ValueDraft.Of(value);
+        Assert.Equal(isIndented, draft.Text.Contains('\n'));
+        Assert.True(value.AsSpan().SequenceEqual(draft.ToBytes()));
+    }
+}
