@@ -77,15 +77,15 @@ internal static class TextTargets
     public static void Addresses(byte[] input)
     {
         string address = Encoding.UTF8.GetString(input);
-        RequireStableLink(address, text => KeysAddress.Parse(text).Link);
-        RequireStableLink(address, text => ChangesAddress.Parse(text).Link);
-        RequireStableLink(address, text => CopyAddress.Parse(text).Link);
-        RequireStableLink(address, text => DiffAddress.Parse(text).Link);
-        RequireStableLink(address, text => LeasesAddress.Parse(text).Link);
-        RequireStableLink(address, text => RestoreAddress.Parse(text).Link);
-        RequireStableLink(address, text => BusiestAddress.Parse(text).Link);
-        RequireStableLink(address, text => WatchersAddress.Parse(text).Link);
-        RequireStableLink(address, text => QueuesAddress.Parse(text)?.Link ?? "");
+        RequireStableLink(address, KeysAddress.Parse, page => page.Link);
+        RequireStableLink(address, ChangesAddress.Parse, page => page.Link);
+        RequireStableLink(address, CopyAddress.Parse, page => page.Link);
+        RequireStableLink(address, DiffAddress.Parse, page => page.Link);
+        RequireStableLink(address, LeasesAddress.Parse, page => page.Link);
+        RequireStableLink(address, RestoreAddress.Parse, page => page.Link);
+        RequireStableLink(address, BusiestAddress.Parse, page => page.Link);
+        RequireStableLink(address, WatchersAddress.Parse, page => page.Link);
+        RequireStableLink(address, QueuesAddress.Parse, page => page?.Link ?? "");
         ChangesAddress.ParseWatch(address);
         Assert.StartsWith("/ui", ReturnAddress.Of(address) ?? "/ui", StringComparison.Ordinal);
 
@@ -124,10 +124,16 @@ internal static class TextTargets
     }
 
     /// <summary>A page that follows its own link must arrive at that link.</summary>
-    private static void RequireStableLink(string address, Func<string, string> linkOf)
+    private static void RequireStableLink<T>(string address, Func<string, T> parse, Func<T, string> linkOf)
     {
-        string link = linkOf(linkOf(address));
-        Assert.Equal(link, linkOf(link));
+        T first = parse(address);
+        T second = parse(linkOf(first));
+        string link = linkOf(second);
+        Assert.Equal(link, linkOf(parse(link)));
+
+        // Without a store, the mark of a long key is resolved only while a page holds that key.
+        GC.KeepAlive(first);
+        GC.KeepAlive(second);
     }
 
     private static IEnumerable<byte[]> OptionSeeds() => Target.Texts(
@@ -140,5 +146,6 @@ internal static class TextTargets
         Target.Texts("2026-03-29T02:30:00.5+01:00", "2026-03-29 02:30", "14:05", "1h30m ago", "yesterday 9:00", "5 days", "1.5GiB", "200 kB");
 
     private static IEnumerable<byte[]> AddressSeeds() => Target.Texts(
-        "/ui/keys?prefix=%2Fa%2F&key=%2Fa%2F%5Cxff&find=b&rev=3-5&at=YQ&sort=size", "/ui/changes?from=1&to=5&with=folder&lease=1f#a", "5m&1f&table&1767323045");
+        "/ui/keys?prefix=%2Fa%2F&key=%2Fa%2F%5Cxff&find=b&rev=3-5&at=YQ&sort=size", "/ui/changes?from=1&to=5&with=folder&lease=1f#a", "5m&1f&table&1767323045",
+        "?from=" + new string('a', 4097));
 }
