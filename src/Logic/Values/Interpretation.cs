@@ -8,6 +8,7 @@ namespace WebEtcd.Logic.Values;
 /// </summary>
 internal static class Interpretation
 {
+    private static readonly SemaphoreSlim OneReader = new(1);
     private static readonly AsyncLocal<TestSettings?> Settings = new();
 
     /// <summary>The memory that decides the budgets. The server replaces it with that of its node.</summary>
@@ -55,9 +56,9 @@ internal static class Interpretation
     /// <summary>Runs code that interprets values, and awaits the turn for large trees instead of blocking for it.</summary>
     /// <param name="work">It may be interrupted and repeated on another thread, so it must have no side effects.</param>
     public static ValueTask<T> RunAsync<T>(Func<T> work, CancellationToken cancellation) =>
-        LargeTreeTurn.TryWithout(work, cancellation, out T result) ? new(result) : new(RunInQueueAsync(work, cancellation));
+        LargeTreeTurn.TryWithout(work, cancellation, out T result) ? new(result) : new(LargeTreeTurn.RunInQueueAsync(work, cancellation));
 
-    /// <summary>Like <see cref="RunAsync"/>, but holds no values while it waits. It reads them again when it is the next in the queue.</summary>
+    /// <summary>Like <see cref="RunAsync"/>, for several values. Callers wait without them, and read them again one after the other.</summary>
     public static async Task<T> ReadAndRunAsync<TValues, T>(Func<Task<TValues>> read, Func<TValues, T> work, CancellationToken cancellation)
     {
         if (await TryAsync() is (true, var result))
@@ -65,9 +66,17 @@ internal static class Interpretation
             return result;
         }
 
-        using IDisposable place = await LargeTreeTurn.QueueAsync(cancellation);
-        TValues values = await read();
-        return await LargeTreeTurn.RunOnOwnThreadAsync(() => work(values), cancellation);
+        // The read may itself hide secrets, or wait for memory, so it must not run in the queue.
+        await OneReader.WaitAsync(cancellation);
+        try
+        {
+            TValues values = await read();
+            return await LargeTreeTurn.RunInQueueAsync(() => work(values), cancellation);
+        }
+        finally
+        {
+            OneReader.Release();
+        }
 
         async Task<(bool IsDone, T Result)> TryAsync()
         {
@@ -82,12 +91,6 @@ internal static class Interpretation
     /// <summary>For tests: until the result is disposed, the budget is that of a node with this limit and an empty store.</summary>
     public static IDisposable WithMemoryLimit(long limitBytes) =>
         Use(settings => settings with { Bytes = new MemoryBudget(Ceilings.HeapOf(limitBytes)).Largest(Ceilings.Value) });
-
-    private static async Task<T> RunInQueueAsync<T>(Func<T> work, CancellationToken cancellation)
-    {
-        using IDisposable place = await LargeTreeTurn.QueueAsync(cancellation);
-        return await LargeTreeTurn.RunOnOwnThreadAsync(work, cancellation);
-    }
 
     private static Restorer Use(Func<TestSettings, TestSettings> change)
     {

@@ -46,19 +46,27 @@ internal static class LargeTreeTurn
         }
     }
 
-    /// <summary>Waits until the caller is the first in the queue. Disposing of the result lets the next one in.</summary>
-    public static async Task<IDisposable> QueueAsync(CancellationToken cancellation)
+    /// <summary>Waits until the caller is the first in the queue, and then runs the work on a thread that may block for the turn.</summary>
+    public static async Task<T> RunInQueueAsync<T>(Func<T> work, CancellationToken cancellation)
     {
-        await FirstInQueue.WaitAsync(cancellation);
-        return new QueuePlace();
+        // The queue must go on even if the caller's circuit is busy.
+        await FirstInQueue.WaitAsync(cancellation).ConfigureAwait(false);
+        return await Task.Factory.StartNew(
+            () =>
+            {
+                try
+                {
+                    return RunAs(new Caller(MustNotBlock: false, cancellation), work);
+                }
+                finally
+                {
+                    FirstInQueue.Release();
+                }
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
+            TaskScheduler.Default).ConfigureAwait(false);
     }
-
-    /// <summary>Only the first in the queue may call it.</summary>
-    public static Task<T> RunOnOwnThreadAsync<T>(Func<T> work, CancellationToken cancellation) => Task.Factory.StartNew(
-        () => RunAs(new Caller(MustNotBlock: false, cancellation), work),
-        cancellation,
-        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-        TaskScheduler.Default);
 
     private static T RunAs<T>(Caller caller, Func<T> work)
     {
@@ -74,11 +82,6 @@ internal static class LargeTreeTurn
     }
 
     private readonly record struct Caller(bool MustNotBlock, CancellationToken Cancellation);
-
-    private sealed class QueuePlace : IDisposable
-    {
-        public void Dispose() => FirstInQueue.Release();
-    }
 
     private sealed class TurnNeededException : Exception;
 }

@@ -4,8 +4,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
+using WebEtcd.Logic.Values;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Services.Browsing;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -50,6 +52,7 @@ internal sealed class ConsoleHost : IAsyncDisposable
         builder.Services.AddDashboard(restrictions, label);
         addSubject(builder.Services);
         _app = builder.Build();
+        Interpretation.OnFailure = new ValueFailureLog(_app.Logger, TimeProvider.System).Report;
         _app.Use(_gate.RunAsync);
         _app.UseRouting();
         _app.MapDashboard();

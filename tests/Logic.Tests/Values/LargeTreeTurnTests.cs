@@ -78,6 +78,15 @@ public sealed class LargeTreeTurnTests : IDisposable
         Assert.Equal("built3", await large.Soon());
     }
 
+    [Fact]
+    public async Task A_read_may_need_the_turn_itself()
+    {
+        Task<string> ReadAsync() => Interpretation.RunAsync(BuildLarge, Running).AsTask();
+        Task<string>[] readers = [.. Enumerable.Range(0, 3).Select(_ => Interpretation.ReadAndRunAsync(ReadAsync, read => read + BuildLarge(), Running))];
+        Release();
+        Assert.All(await Task.WhenAll(readers).Soon(), result => Assert.Equal("builtbuilt", result));
+    }
+
     private static string BuildLarge() => Build(ValueBudget.SmallBytes + 1);
 
     private static string Build(long bytes) => Interpretation.Run(

@@ -1,0 +1,116 @@
+using WebEtcd.Logic.Values;
+using WebEtcd.Node.Memory;
+using WebEtcd.Node.Services.Browsing;
+using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
+
+namespace WebEtcd.Node.Tests.Services.Browsing;
+
+public sealed class ValueWorkTests
+{
+    [Fact]
+    public async Task Searches_that_wait_for_their_excerpts_hold_no_read_turn_and_stop_when_they_are_abandoned()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        await PutAsync(node, keys: 2, valueBytes: 200_000);
+        int started = 0;
+        FindQuery plain = new(default, "x", 10) { InNames = false, InValues = true };
+        FindQuery costly = plain with
+        {
+            ExcerptSource = (_, _) => Interpretation.Run<byte[]?>(
+                () =>
+                {
+                    Interlocked.Increment(ref started);
+                    ValueBudget.Hold(long.MaxValue);
+                    return null;
+                },
+                _ => null),
+        };
+
+        using CancellationTokenSource callers = new();
+        LargeTreeTurn.Take();
+        try
+        {
+            Task[] searches = [.. Enumerable.Range(0, PoolThreads.Count).Select(_ => CountHitsAsync(node, costly, callers.Token))];
+            await Patience.UntilAsync(() => Volatile.Read(ref started) >= searches.Length);
+            Assert.Equal(2, await CountHitsAsync(node, plain, CancellationToken.None).Soon());
+            await callers.CancelAsync();
+            foreach (Task search in searches)
+            {
+                await Assert.ThrowsAnyAsync<OperationCanceledException>(search.Soon);
+            }
+        }
+        finally
+        {
+            LargeTreeTurn.Release();
+        }
+    }
+
+    [Fact]
+    public async Task A_search_makes_its_excerpts_once_it_holds_64_KiB()
+    {
+        FindQuery query = new(default, "x", 10) { InNames = false, InValues = true };
+        using TextMatcher matcher = new("x", isPattern: false);
+        using NameMatcher names = new(query, matcher);
+        HitCollector collector = new(query with { ExcerptSource = (_, _) => null }, names, matcher) { LooksAtValues = true };
+        collector.Visit(new() { Key = "a"u8, Value = AuthNode.Bytes(new string('x', 64 * 1024)).Span });
+        Assert.False(collector.HoldsEnough);
+        collector.Visit(new() { Key = "b"u8, Value = "x"u8 });
+        Assert.True(collector.HoldsEnough);
+        await collector.MakeExcerptsAsync(TestContext.Current.CancellationToken);
+        Assert.False(collector.HoldsEnough);
+    }
+
+    [Fact]
+    public void A_failure_is_logged_once_a_minute_and_without_its_message()
+    {
+        using CapturedLogs logs = new();
+        MovedTime time = new();
+        ValueFailureLog log = new(logs, time);
+        FormatException error = Assert.Throws<FormatException>(() => Guid.Parse("{hunter2"));
+        foreach (int second in (int[])[0, 59, 60])
+        {
+            time.Seconds = second;
+            log.Report(new InvalidDataException("hunter2", error));
+            log.Report(error);
+        }
+
+        Assert.Equal(2, logs.Lines.Count);
+        Assert.All(logs.Lines, line => Assert.Contains("System.IO.InvalidDataException", line.Text));
+        Assert.All(logs.Lines, line => Assert.DoesNotContain("hunter2", line.Text));
+        time.Seconds = 120;
+        log.Report(error);
+        Assert.Contains("Guid.Parse", logs.Lines.Last().Text);
+    }
+
+    private static async Task<int> CountHitsAsync(AuthNode node, FindQuery query, CancellationToken cancellation)
+    {
+        int hits = 0;
+        await foreach (FindProgress progress in node.Get<IKeyBrowserService>().FindAsync(query, CallContext.None).WithCancellation(cancellation))
+        {
+            hits += progress.Hits.Count;
+        }
+
+        return hits;
+    }
+
+    private static async Task PutAsync(AuthNode node, int keys, int valueBytes)
+    {
+        for (int i = 0; i < keys; i++)
+        {
+            PutRequest put = new() { Key = AuthNode.Bytes($"k{i}"), Value = AuthNode.Bytes(new string('x', valueBytes)) };
+            await node.Keys.PutAsync(put, CallContext.None);
+        }
+    }
+
+    private sealed class MovedTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long TimestampFrequency => 1;
+
+        public override long GetTimestamp() => Seconds;
+    }
+}
