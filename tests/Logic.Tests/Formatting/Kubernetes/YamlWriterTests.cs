@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Logic.Values;
 
