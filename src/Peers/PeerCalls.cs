@@ -82,6 +82,9 @@ internal enum PeerMethod : byte
     /// <summary>Returns whether the leader of two voters hands over before it is removed.</summary>
     RemovalHandover = 18,
 
+    /// <summary>Has the leader check and append an update of peer URLs.</summary>
+    MemberUpdate = 19,
+
     /// <summary>Returns a page of the leader's leases, in the order of their time left.</summary>
     ListLeases = 60,
 

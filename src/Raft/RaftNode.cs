@@ -90,6 +90,9 @@ public sealed class RaftNode
     /// </summary>
     public bool IsConfChangePending => _member.Leadership is { IsChangePending: true };
 
+    /// <summary>False only on a leader whose log has no configuration change after this index.</summary>
+    public bool MayHaveConfChangeAfter(ulong index) => _member.Leadership?.MayHaveChangeAfter(index) ?? true;
+
     /// <summary>
     /// Current term, vote and commit index. If they changed, the next <see cref="Ready"/> contains them.
     /// </summary>

@@ -32,10 +32,15 @@ internal sealed class MemberServices
         Hashes = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
         Comparison = DivergenceServices.MonitorOf(runtime, Hashes, Proposer, NullLogger<DivergenceMonitor>.Instance);
         Reports = DivergenceServices.ReportsOf(runtime, Proposer, NodeSizes.DataDirectory);
+        ConsensusParts consensus = runtime.Consensus;
+        Updater = new MemberUpdater(
+            consensus.Tracker, consensus.Inbox, consensus.State, consensus.Reads, consensus.Updates,
+            runtime.Peers.Transport, runtime.Clock, runtime.Identity);
         PeerCalls =
         [
             new(PeerMethod.LeaseKeepAlive, Leases.AnswerKeepAliveAsync),
             new(PeerMethod.LeaseTimeToLive, Leases.AnswerTimeToLiveAsync),
+            new(PeerMethod.MemberUpdate, Updater.AnswerAsync),
             new(PeerMethod.Divergence, Reports.AnswerAsync),
             new(PeerMethod.RemovalHandover, PeerCallServices.DecideRemovalHandover(runtime)),
             new(PeerMethod.HashKv, PeerCallServices.Hash(reader)),
@@ -63,6 +68,8 @@ internal sealed class MemberServices
     public LeaseCheckpointer Checkpointer { get; }
 
     public LearnerProgress Learners { get; }
+
+    public MemberUpdater Updater { get; }
 
     public DivergenceCheck Hashes { get; }
 

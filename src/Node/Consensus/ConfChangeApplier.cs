@@ -25,6 +25,9 @@ internal sealed class ConfChangeApplier(
         bool accepted = false;
         var membership = MembershipChange.Decode(change.Context.Span);
         ApplyResult result = default;
+
+        // A caller repeats its update while this proposal is awaited, so take it before the applied index covers the entry.
+        Proposal? passedOn = tracker.Take(membership.CallerRequestId);
         applyLoop.RunExclusive(() =>
         {
             result = stateMachine.ApplyMembership(entry.Index, entry.Term, membership);
@@ -42,6 +45,7 @@ internal sealed class ConfChangeApplier(
         }
 
         tracker.Take(membership.RequestId)?.Complete(result);
+        passedOn?.Complete(result);
         if (accepted && membership.Kind == MembershipChangeKind.Remove && membership.Member.Id == memberId)
         {
             exit.OnApplied(wasLeader);

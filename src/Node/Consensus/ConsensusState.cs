@@ -19,6 +19,7 @@ internal sealed class ConsensusState(MonotonicClock clock, int electionTimeoutMs
     private long _lateHeartbeats;
     private ulong _commitIndex;
     private ulong _appliedIndex;
+    private ulong _snapshotIndex;
     private ulong _durableIndex;
     private ulong _unsyncedEntries;
     private ulong _transferTerm;
@@ -62,6 +63,9 @@ internal sealed class ConsensusState(MonotonicClock clock, int electionTimeoutMs
     public ulong CommitIndex { get => Volatile.Read(ref _commitIndex); set => Volatile.Write(ref _commitIndex, value); }
 
     public ulong AppliedIndex { get => Volatile.Read(ref _appliedIndex); set => Volatile.Write(ref _appliedIndex, value); }
+
+    /// <summary>The index of the last snapshot that this process has installed. It is set before <see cref="AppliedIndex"/>.</summary>
+    public ulong SnapshotIndex { get => Volatile.Read(ref _snapshotIndex); set => Volatile.Write(ref _snapshotIndex, value); }
 
     /// <summary>The last entry on this member's own disk. It can be below the applied index, because the disks of a quorum suffice.</summary>
     public ulong DurableIndex { get => Volatile.Read(ref _durableIndex); set => Volatile.Write(ref _durableIndex, value); }

@@ -317,11 +317,23 @@ internal sealed class RaftLoop
         }
     }
 
-    /// <summary>--join makes its updates on the leader, for members that already run at their new URLs.</summary>
-    private EtcdError? FindRefusalOfUpdate(Proposal proposal, ConfChange change) =>
-        _node.SoftState.Role == RaftRole.Leader && change.Type == ConfChangeType.UpdateNode && !proposal.IsForLeaderOnly
-            ? _updates.FindRefusal(MembershipChange.Decode(change.Context.Span))
-            : null;
+    private EtcdError? FindRefusalOfUpdate(Proposal proposal, ConfChange change)
+    {
+        if (_node.SoftState.Role != RaftRole.Leader || change.Type != ConfChangeType.UpdateNode)
+        {
+            return null;
+        }
+
+        var update = MembershipChange.Decode(change.Context.Span);
+        if (update.CallerRequestId == 0)
+        {
+            // --join makes its updates on the leader, for members that already run at their new URLs.
+            return proposal.IsForLeaderOnly ? null : _updates.FindRefusal(update);
+        }
+
+        // A change that the caller has not applied may be this very update, whose answer was lost.
+        return _updates.FindRefusal(update) ?? (_node.MayHaveConfChangeAfter(update.CallerIndex) ? EtcdErrors.NotLeader : null);
+    }
 
     private long WallClockMs() => _clock.Time.GetUtcNow().ToUnixTimeMilliseconds();
 

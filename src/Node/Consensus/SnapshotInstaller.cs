@@ -92,6 +92,7 @@ internal sealed class SnapshotInstaller(
         {
             storage.InstallSnapshot(data, hardState);
             stateMachine.Restore(preparedState, clock.NowMs);
+            state.SnapshotIndex = data.Manifest.AppliedIndex;
             state.AppliedIndex = data.Manifest.AppliedIndex;
             _hasInstalled = true;
             applyLoop.OnSnapshotInstalled(data.Manifest.AppliedTerm);

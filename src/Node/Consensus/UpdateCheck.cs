@@ -6,8 +6,8 @@ using WebEtcd.StateMachine.Membership;
 namespace WebEtcd.Node.Consensus;
 
 /// <summary>
-/// Applies the <see cref="UpdateRules"/> to this member's connections: on the member that receives an update, and again on the leader just
-/// before it appends the update. Thread-safe.
+/// Applies the <see cref="UpdateRules"/> to this member's connections. The leader does so just before it appends an update. Another
+/// member does so only if it cannot pass the update to the leader. Thread-safe.
 /// </summary>
 /// <param name="isOn">The value of --strict-reconfig-check.</param>
 internal sealed class UpdateCheck(ulong memberId, MembershipStore membership, IPeerTransport peers, bool isOn)
@@ -15,8 +15,8 @@ internal sealed class UpdateCheck(ulong memberId, MembershipStore membership, IP
     private const string OtherWay = "update to both URLs, OLD,NEW, which keeps the member reachable";
 
     /// <summary>For a member that does not know the latest updates. etcdctl prints only the message, so these errors have no detail.</summary>
-    public static readonly EtcdError NotCaughtUp = Refusal(
-        $"this member has not caught up with a leader, so the update may cost the quorum; "
+    public EtcdError NotCaughtUp => Refusal(
+        $"{membership.NameOrId(memberId)} has not caught up with a leader, so the update may cost the quorum; "
             + $"use another member, restart any member that was updated, or {OtherWay}");
 
     /// <inheritdoc cref="UpdateRules.CutsOff"/>

@@ -249,6 +249,7 @@ internal static partial class NodeServices
         services.AddSingleton<LeaderCalls>();
         services.AddSingleton<ReconfigurationCheck>();
         services.AddSingleton<MemberChangeCheck>();
+        services.AddSingleton<MemberUpdater>();
         services.AddSingleton<LeadershipTransfer>();
         services.AddSingleton<LearnerProgress>();
         services.AddSingleton<StateReader>();

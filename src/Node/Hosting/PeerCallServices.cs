@@ -22,6 +22,7 @@ internal static class PeerCallServices
     public static IServiceCollection AddPeerCalls(this IServiceCollection services) => services
         .AddPeerCall<IServiceProvider>(PeerMethod.Members, ListMembers)
         .AddPeerCall<ClusterService>(PeerMethod.MemberPromote, static cluster => cluster.AnswerPromoteAsync)
+        .AddPeerCall<MemberUpdater>(PeerMethod.MemberUpdate, static updater => updater.AnswerAsync)
         .AddPeerCall<NodeRuntime>(PeerMethod.RemovalHandover, DecideRemovalHandover)
         .AddPeerCall<ClusterFeatures>(PeerMethod.Features, static _ => Answering(static _ => ClusterFeatures.OwnNames))
         .AddPeerCall<LeaseService>(PeerMethod.LeaseKeepAlive, static leases => leases.AnswerKeepAliveAsync)

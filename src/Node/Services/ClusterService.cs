@@ -30,6 +30,7 @@ internal sealed partial class ClusterService(
     MemberChangeCheck check,
     ReconfigurationCheck reconfigurationCheck,
     UpdateCheck updates,
+    MemberUpdater updater,
     LeaderCalls leader,
     LeadershipTransfer transfer,
     ConsensusState state,
@@ -111,11 +112,20 @@ internal sealed partial class ClusterService(
         await AdmitChangeAsync(context);
         IReadOnlyList<string> urls = PeerUrlsOf(request.PeerURLs);
         var change = new MembershipChange(MembershipChangeKind.Update, new MemberRecord(request.ID, "", urls, [], IsLearner: false));
-        if (stateMachine.Membership.Check(change) is null && updates.CutsOff(change) && !await reads.TryCatchUpAsync(context.Cancellation))
+        if (state.LeaderId == 0)
         {
-            throw new EtcdException(UpdateCheck.NotCaughtUp);
+            await CatchUpForUpdateAsync(change, context.Cancellation);
         }
 
+        await CheckAsync(() => stateMachine.Membership.Check(change), context);
+        if (await updater.TryUpdateAsync(change, context.Cancellation) is { } updated)
+        {
+            headers.Fill(updated.Header);
+            return updated;
+        }
+
+        // The leader runs an earlier release, and cannot report a refusal.
+        await CatchUpForUpdateAsync(change, context.Cancellation);
         await CheckAsync(() => stateMachine.Membership.Check(change) ?? updates.FindRefusal(change), context);
         return await ChangeAsync<MemberUpdateResponse>(change, ConfChangeType.UpdateNode, static response => response.Header, context);
     }
@@ -159,6 +169,14 @@ internal sealed partial class ClusterService(
 
         await learnerGuard.RequireProposerAsync(context);
         await check.RequireRootAsync(context);
+    }
+
+    private async ValueTask CatchUpForUpdateAsync(MembershipChange change, CancellationToken cancellation)
+    {
+        if (stateMachine.Membership.Check(change) is null && updates.CutsOff(change) && !await reads.TryCatchUpAsync(cancellation))
+        {
+            throw new EtcdException(updates.NotCaughtUp);
+        }
     }
 
     private ValueTask CheckAsync(Func<EtcdError?> checkChange, CallContext context) =>

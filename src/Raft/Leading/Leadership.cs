@@ -36,6 +36,8 @@ internal sealed class Leadership
 
     public bool IsChangePending => _proposals.IsChangePending;
 
+    public bool MayHaveChangeAfter(ulong index) => _proposals.MayHaveChangeAfter(index);
+
     /// <summary>Rule 21: only an entry of this term can commit the inherited ones.</summary>
     public void Begin()
     {

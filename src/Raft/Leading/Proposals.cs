@@ -8,7 +8,9 @@ internal sealed class Proposals(RaftConfig config, ulong term, MemberLog log)
     /// <summary>The last entry that may be a change. Any inherited entry may be one.</summary>
     private ulong _lastPossibleChange = log.LastIndex;
 
-    public bool IsChangePending => log.Applied < _lastPossibleChange;
+    public bool IsChangePending => MayHaveChangeAfter(log.Applied);
+
+    public bool MayHaveChangeAfter(ulong index) => index < _lastPossibleChange;
 
     /// <summary>Rule 28. An unused budget admits any size, or a large proposal could never pass.</summary>
     public bool TryReserve(ulong bytes)

@@ -51,6 +51,12 @@ public sealed record MemberRecord(ulong Id, string Name, IReadOnlyList<string> P
 /// <param name="RequestId">Id of the request that waits for the result; 0 if no request waits.</param>
 public sealed record MembershipChange(MembershipChangeKind Kind, MemberRecord Member, ulong RequestId = 0)
 {
+    /// <summary>The request that waits on the member which has passed this update to the leader; 0 for any other change.</summary>
+    public ulong CallerRequestId { get; init; }
+
+    /// <summary>No entry up to this index has the update of <see cref="CallerRequestId"/>.</summary>
+    public ulong CallerIndex { get; init; }
+
     /// <summary>A change that only needs the member's id.</summary>
     public static MembershipChange OfId(MembershipChangeKind kind, ulong memberId, ulong requestId = 0) =>
         new(kind, new MemberRecord(memberId, string.Empty, [], [], IsLearner: false), requestId);
@@ -60,13 +66,19 @@ public sealed record MembershipChange(MembershipChangeKind Kind, MemberRecord Me
         Kind = (MembershipChangeRow.Types.Kind)Kind,
         Member = Member.ToRow(),
         RequestId = RequestId,
+        CallerRequestId = CallerRequestId,
+        CallerIndex = CallerIndex,
     }.ToByteArray();
 
     /// <summary>Throws <see cref="InvalidProtocolBufferException"/> for invalid bytes.</summary>
     public static MembershipChange Decode(ReadOnlySpan<byte> context)
     {
         MembershipChangeRow row = MembershipChangeRow.Parser.ParseFrom(context);
-        return new MembershipChange((MembershipChangeKind)row.Kind, MemberRecord.FromRow(row.Member ?? new MemberRow()), row.RequestId);
+        return new MembershipChange((MembershipChangeKind)row.Kind, MemberRecord.FromRow(row.Member ?? new MemberRow()), row.RequestId)
+        {
+            CallerRequestId = row.CallerRequestId,
+            CallerIndex = row.CallerIndex,
+        };
     }
 }
 

@@ -265,7 +265,7 @@ public sealed class LeaderRemovalTests
             life.State, consensus.Reads, consensus.Tracker, consensus.Inbox, node.Headers,
             new MemberChangeCheck(consensus.Reads, consensus.State, life.Services.Callers),
             new ReconfigurationCheck(life.State, life.Port, node.Identity, life.Member.Time, options),
-            consensus.Updates,
+            consensus.Updates, life.Services.Updater,
             new LeaderCalls(life.Port, consensus.State, node.Clock, node.Identity),
             MoveWorld.TransferOf(life), consensus.State, life.Services.Learners, life.Services.Gate,
             life.Services.Callers, node.Clock, node.Meters, options, NullLogger<ClusterService>.Instance);

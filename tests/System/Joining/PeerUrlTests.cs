@@ -26,12 +26,12 @@ public sealed partial class PeerUrlTests : ClusterTest
 
         foreach (ClusterMember through in cluster.Members)
         {
-            // The refusal of a member that cannot catch up names no voter. On a busy machine, that can be any member.
+            // A member without a leader names itself. On a busy machine, that can be any member.
             await Eventually.TrueAsync($"the refusal of {through.Name}", async () =>
             {
                 Answer<MemberUpdateResponse> answer = await through.Client.MemberUpdateAsync(next.Id, NewUrl());
                 Assert.StartsWith(Unhealthy, answer.Text, StringComparison.Ordinal);
-                return answer.Text.Contains(through == waiting ? "not caught up" : $"restart {waiting.Name} ", StringComparison.Ordinal);
+                return answer.Text.Contains($" {waiting.Name} ", StringComparison.Ordinal);
             });
         }
 
@@ -62,6 +62,26 @@ public sealed partial class PeerUrlTests : ClusterTest
         });
 
         Assert.Equal(1, moved);
+    }
+
+    [Fact]
+    public async Task Updates_to_other_names_of_the_same_ports_succeed_at_the_first_attempt()
+    {
+        // The leader waits for a dial as long as an election timeout, which must suffice on a busy machine.
+        ServerCluster cluster = await StartAsync(Options with { Flags = ["--election-timeout=5000"] });
+        foreach ((int round, ClusterMember through) in cluster.Members.Index())
+        {
+            await ExpectAllServeAsync(cluster);
+            foreach (ClusterMember target in cluster.Members)
+            {
+                string url = target.AdvertisedPeerUrl.Replace("127.0.0.1", round == 1 ? "127.0.0.1" : "localhost", StringComparison.Ordinal);
+                var update = new MemberUpdateRequest { ID = target.Id, PeerURLs = { url } };
+                Answer<MemberUpdateResponse> answer =
+                    await through.Client.CallAsync("etcdserverpb.Cluster/MemberUpdate", update, MemberUpdateResponse.Parser, Patience.Long);
+                Assert.True(answer.IsOk, answer.Text);
+                Assert.Equal(through.Id, answer.Value.Header.MemberId);
+            }
+        }
     }
 
     /// <summary>The two orders of "Change the address of a member" in docs/cluster.md, with their commands.</summary>
