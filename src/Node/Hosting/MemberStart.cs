@@ -112,6 +112,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
 
     private LoneMember? ReadLoneMember()
     {
+        string? rootPassword = options.Security.RootPassword?.Read();
         NodeStorage storage;
         try
         {
@@ -121,7 +122,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         {
             // The settings of the cluster have brought --wal-dir. The log of a member that gives way need not move there.
             using NodeStorage unmoved = _directory.OpenWithoutPlacingLog().Storage;
-            return environment.ReadLoneMember(unmoved);
+            return environment.ReadLoneMember(unmoved, rootPassword);
         }
         catch (StorageException)
         {
@@ -129,7 +130,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
             return null;
         }
 
-        return environment.ReadLoneMember(storage);
+        return environment.ReadLoneMember(storage, rootPassword);
     }
 
     private void RefuseDiscoveryWithoutData()

@@ -24,7 +24,7 @@ internal sealed record StartEnvironment(
 
     public Func<PeerUrlMatcher> CreateUrlMatcher { get; init; } = PeerUrlMatcher.ForStart;
 
-    public Func<NodeStorage, LoneMember?> ReadLoneMember { get; init; } = LoneMember.Read;
+    public Func<NodeStorage, string?, LoneMember?> ReadLoneMember { get; init; } = LoneMember.Read;
 
     /// <summary>Called only for a new member whose peer URLs are derived.</summary>
     public required Func<ClusterStart, OwnUrlProbe> CreateUrlProbe { get; init; }

@@ -34,7 +34,7 @@ internal class JoinPlant
     public virtual RepairRules RepairRules { get; } = new();
 
     /// <summary>Returns what a start knows of a node that ran alone; null for any other data directory.</summary>
-    public virtual LoneMember? ReadLoneMember(NodeStorage storage) => LoneMember.Read(storage);
+    public virtual LoneMember? ReadLoneMember(NodeStorage storage, string? rootPassword) => LoneMember.Read(storage, rootPassword);
 
     /// <summary>Returns the damage that has ended a start; null for any other error.</summary>
     public virtual DamageReport? FindDamage(Exception error) => DamagedProcess.FindDamage(error);
@@ -248,12 +248,12 @@ internal sealed class ForeignLearnerPromoted : JoinPlant
 /// <summary>Planted bug: a start has no step for a node that ran alone.</summary>
 internal sealed class LoneStepSkipped : JoinPlant
 {
-    public override LoneMember? ReadLoneMember(NodeStorage storage) => null;
+    public override LoneMember? ReadLoneMember(NodeStorage storage, string? rootPassword) => null;
 }
 
 /// <summary>Planted bug: a node that ran alone gives way although it was written to.</summary>
 internal sealed class LoneWritesOverlooked : JoinPlant
 {
-    public override LoneMember? ReadLoneMember(NodeStorage storage) =>
-        LoneMember.Read(storage) is { } own ? own with { IsWritten = false } : null;
+    public override LoneMember? ReadLoneMember(NodeStorage storage, string? rootPassword) =>
+        LoneMember.Read(storage, rootPassword) is { } own ? own with { IsWritten = false } : null;
 }

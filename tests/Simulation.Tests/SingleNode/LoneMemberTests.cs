@@ -38,8 +38,8 @@ public sealed class LoneMemberTests
     [Trait(Gate.Trait, Gate.Only)]
     public async Task A_rule_that_overlooks_the_log_after_the_checkpoint_is_found()
     {
-        static LoneMember? Overlook(NodeStorage storage) =>
-            LoneMember.Read(storage) is { } own ? own with { IsWritten = storage.Recovered.Checkpoint?.Revision > 1 } : null;
+        static LoneMember? Overlook(NodeStorage storage, string? rootPassword) =>
+            LoneMember.Read(storage, rootPassword) is { } own ? own with { IsWritten = storage.Recovered.Checkpoint?.Revision > 1 } : null;
 
         for (int seed = 1; await FindViolationAsync(seed, Overlook) != LostWrite; seed++)
         {
@@ -47,7 +47,7 @@ public sealed class LoneMemberTests
         }
     }
 
-    private static async Task<string?> FindViolationAsync(int seed, Func<NodeStorage, LoneMember?> read)
+    private static async Task<string?> FindViolationAsync(int seed, Func<NodeStorage, string?, LoneMember?> read)
     {
         var random = new Random(seed);
         var disk = new SimulatedDisk();
@@ -75,7 +75,7 @@ public sealed class LoneMemberTests
         LoneVerdict verdict;
         using (NodeStorage storage = OpenedDataDirectory.Open(s_options, disk, TimeProvider.System, SimulatedNode.Shrink).Storage)
         {
-            verdict = LoneRules.Decide(JoinSettings.Of(s_options), configuredSize: 3, read(storage)!);
+            verdict = LoneRules.Decide(JoinSettings.Of(s_options), configuredSize: 3, read(storage, null)!);
         }
 
         await using SimulatedNode last = await SimulatedNode.StartAsync(disk);

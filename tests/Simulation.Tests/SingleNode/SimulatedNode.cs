@@ -4,6 +4,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
@@ -28,6 +29,7 @@ internal sealed class SimulatedNode : IAsyncDisposable
         _lifetime = lifetime;
         Runtime = runtime;
         FailStop = runtime.FailStop;
+        Proposer = services.Proposer;
         Keys = services.Keys;
         Leases = services.Leases;
         DiskMonitor = new FullDiskMonitor(
@@ -38,6 +40,8 @@ internal sealed class SimulatedNode : IAsyncDisposable
     public NodeRuntime Runtime { get; }
 
     public FailStop FailStop { get; }
+
+    public Proposer Proposer { get; }
 
     public IKeyValueService Keys { get; }
 
