@@ -63,14 +63,43 @@ internal static class BackupName
         string stem = name[..^(name.EndsWith(EncryptedSuffix, StringComparison.Ordinal) ? EncryptedSuffix : PlainSuffix).Length];
         int timeOffset = prefix?.Length ?? stem.Length - TimeCharacters;
         return timeOffset >= 0 && timeOffset <= stem.Length && (prefix is null || stem.StartsWith(prefix, StringComparison.Ordinal))
-            && DateTimeOffset.TryParseExact(stem[timeOffset..], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
-            ? time
+            ? ParseTime(stem.AsSpan(timeOffset))
             : null;
     }
+
+    /// <summary>
+    /// Reads the last time in a file name, also in that of a copy such as <c>NAME (1).db</c>. It is for choosing and showing backups.
+    /// Ownership and pruning go by <see cref="TimeOf"/>, so that they leave a copy alone.
+    /// </summary>
+    public static DateTimeOffset? FindTime(string name)
+    {
+        for (int offset = name.Length - TimeCharacters; offset >= 0; offset--)
+        {
+            if (ParseTime(name.AsSpan(offset, TimeCharacters)) is { } time)
+            {
+                return time;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>On some file systems, macOS stores the attributes of a file in a second one.</summary>
+    public static bool IsSideFile(string name) => name.StartsWith("._", StringComparison.Ordinal);
 
     /// <summary>Returns the prefix in the name of a scheduled backup.</summary>
     public static string PrefixOf(string name) => name[..(name.LastIndexOf(PlainSuffix, StringComparison.Ordinal) - TimeCharacters)];
 
-    private static string ReadableOf(string member) =>
-        string.Concat(member.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' ? letter : '_'));
+    private static DateTimeOffset? ParseTime(ReadOnlySpan<char> text) =>
+        DateTimeOffset.TryParseExact(text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time
+            : null;
+
+    private static string ReadableOf(string member)
+    {
+        string readable = string.Concat(member.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' ? letter : '_'));
+
+        // No listing would show the backups.
+        return IsSideFile(readable) ? "_" + readable[1..] : readable;
+    }
 }

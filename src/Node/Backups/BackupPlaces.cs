@@ -42,11 +42,10 @@ internal static class BackupPlaces
 
     private static async Task<FoundBackup?> FindNewestAsync(IBackupPlace folder, DateTimeOffset now, CancellationToken cancellation)
     {
-        // macOS stores the attributes of a file in a second one, whose name begins with "._".
         StoredFile[] newestFirst =
         [
             .. (await folder.ListAsync(cancellation))
-                .Where(file => IsBackup(file.Name) && !file.Name.StartsWith("._", StringComparison.Ordinal))
+                .Where(file => IsBackup(file.Name))
                 .OrderByDescending(TimeOf)
                 .ThenBy(file => file.Name.Length),
         ];
@@ -63,7 +62,7 @@ internal static class BackupPlaces
     /// <summary>Compressed backups count too. Otherwise an older backup would be taken for the newest one.</summary>
     private static bool IsBackup(string name) => BackupName.IsBackup(BackupName.Unpacked(name));
 
-    private static DateTimeOffset TimeOf(StoredFile file) => BackupName.TimeOf(BackupName.Unpacked(file.Name)) ?? file.ChangedAt;
+    private static DateTimeOffset TimeOf(StoredFile file) => BackupName.FindTime(file.Name) ?? file.ChangedAt;
 
     private static S3Address ParseBucket(string address) => S3Address.Parse(address) ?? throw new IOException("The address of a bucket must be like s3://bucket/folder.");
 

@@ -31,7 +31,7 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
         DirectoryInfo directoryInfo = new(Address);
         IReadOnlyList<StoredFile> files = !directoryInfo.Exists
             ? []
-            : [.. directoryInfo.EnumerateFiles().Where(IsFinished).Select(file => new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc))];
+            : [.. directoryInfo.EnumerateFiles().Where(IsListed).Select(file => new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc))];
         return Task.FromResult(files);
     }
 
@@ -108,7 +108,8 @@ internal sealed class DirectoryPlace(string directory, IDisk? disk = null) : IBa
     private static FileStream OpenToRead(string path) => new(path, FileMode.Open, FileAccess.Read, PhysicalDisk.Sharing);
 
     /// <summary>Another member may delete a file while the directory is listed.</summary>
-    private static bool IsFinished(FileInfo file) => !file.Name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) && file.Exists;
+    private static bool IsListed(FileInfo file) =>
+        !file.Name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal) && !BackupName.IsSideFile(file.Name) && file.Exists;
 
     /// <summary>Returns options for a new file that only its owner may read, since a backup contains users and password hashes.</summary>
     private static FileStreamOptions OwnerOnlyOptions()

@@ -14,7 +14,7 @@ internal interface IBackupPlace
     /// <summary>A folder in this place. <see cref="ListAsync"/> does not show its files.</summary>
     IBackupPlace Inner(string name);
 
-    /// <summary>Lists the finished files, in any order. The list is empty if the directory does not exist yet.</summary>
+    /// <summary>Lists the finished files, in any order, without the side files of macOS. A missing directory has no files.</summary>
     Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation);
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Authentication;
 using System.Xml;
 using Amazon.Runtime;
 using Amazon.S3;
@@ -12,6 +13,12 @@ internal static class S3Deadlines
     /// <summary>For aborting an upload, after a failure or at the end of the process.</summary>
     public static readonly TimeSpan Cleanup = TimeSpan.FromSeconds(10);
 
+    /// <summary>For each of the library's three attempts to connect.</summary>
+    public static readonly TimeSpan Connect = TimeSpan.FromSeconds(20);
+
+    /// <summary>For the headers of a download. A gateway may fetch or scan the whole file first.</summary>
+    public static readonly TimeSpan Headers = TimeSpan.FromMinutes(5);
+
     /// <summary>For listings and deletions.</summary>
     public static readonly TimeSpan Request = TimeSpan.FromSeconds(30);
 
@@ -24,6 +31,19 @@ internal static class S3Deadlines
     public static readonly TimeSpan Join = TimeSpan.FromMinutes(15);
 }
 
+/// <summary>Whether waiting can help after a failed request.</summary>
+internal enum S3Trouble
+{
+    /// <summary>The store has given an answer that it would give again.</summary>
+    Lasting,
+
+    /// <summary>The connection has failed, or the store reports a temporary error.</summary>
+    Outage,
+
+    /// <summary>The deadline has passed.</summary>
+    Silence,
+}
+
 /// <summary>Sends requests to an S3 store, and converts its errors. Its own messages are not used, since they may quote the signed request.</summary>
 /// <param name="address">The address of the file or folder, for error messages.</param>
 internal sealed class S3Calls(S3Address address, S3Settings settings)
@@ -32,6 +52,10 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
     private const int MaxCodeCharacters = 50;
 
     public S3Address Address => address;
+
+    public S3Settings Settings => settings;
+
+    public static S3Trouble TroubleOf(IOException error) => error.Data[nameof(S3Trouble)] as S3Trouble? ?? S3Trouble.Lasting;
 
     /// <summary>Each request gets a new client, because temporary credentials may have been replaced since the last one.</summary>
     /// <inheritdoc cref="WaitAsync"/>
@@ -58,6 +82,8 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
                 { StatusCode: HttpStatusCode.NotFound, ErrorCode: not (NoBucket or "NoSuchUpload") } =>
                     new FileNotFoundException($"{address} does not exist."),
                 { ErrorCode: "InvalidObjectState" or "AccessDenied" } => Failure(Explain(error), new UnauthorizedAccessException()),
+                { StatusCode: >= HttpStatusCode.InternalServerError or HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests } =>
+                    Failure(Explain(error), S3Trouble.Outage),
                 _ => Failure(Explain(error)),
             };
         }
@@ -73,17 +99,18 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw Failure("the store does not answer in time");
+            // Before the deadline, only an attempt to connect times out.
+            throw Failure("the store does not answer in time", timeout.IsCancellationRequested ? S3Trouble.Silence : S3Trouble.Outage);
         }
         catch (IOException error)
         {
             cancellation.ThrowIfCancellationRequested();
-            throw Failure($"the connection to the store broke: {error.Message.TrimEnd('.')}");
+            throw Failure($"the connection to the store broke: {error.Message.TrimEnd('.')}", S3Trouble.Outage);
         }
         catch (Exception error) when (error is AmazonServiceException or AmazonClientException or HttpRequestException)
         {
             HttpRequestException? cause = error as HttpRequestException ?? error.InnerException as HttpRequestException;
-            throw Failure(cause switch
+            string reason = cause switch
             {
                 null => "the store cannot be reached",
                 { InnerException: S3Certificate.RejectedException rejection } => rejection.Message,
@@ -94,12 +121,22 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
                 // The runtime quotes the invalid line, which may be an echo of the request.
                 { HttpRequestError: HttpRequestError.InvalidResponse } => "the answer is not valid HTTP",
                 _ => $"the store cannot be reached: {cause.Message.TrimEnd('.')}",
-            });
+            };
+            bool isLasting = cause is { InnerException: S3Certificate.RejectedException or AuthenticationException }
+                or { HttpRequestError: HttpRequestError.InvalidResponse };
+            throw Failure(reason, isLasting ? S3Trouble.Lasting : S3Trouble.Outage);
         }
     }
 
     /// <summary>The library's exception is left out, since it would be logged as well.</summary>
     public IOException Failure(string reason, UnauthorizedAccessException? refusal = null) => new($"{address}: {reason}.", refusal);
+
+    public IOException Failure(string reason, S3Trouble trouble)
+    {
+        IOException failure = Failure(reason);
+        failure.Data[nameof(S3Trouble)] = trouble;
+        return failure;
+    }
 
     /// <summary>The codes of errors that S3 passes on have a dot, such as <c>KMS.DisabledException</c>.</summary>
     private static bool IsOfCode(char character) => char.IsAsciiLetterOrDigit(character) || character == '.';

@@ -106,6 +106,7 @@ internal static class S3Connection
             // The library follows redirects itself, since it must sign the request again.
             SocketsHttpHandler handler = HttpHandlers.Create();
             handler.AllowAutoRedirect = false;
+            handler.ConnectTimeout = S3Deadlines.Connect;
             handler.SslOptions.RemoteCertificateValidationCallback = S3Certificate.Verify;
 
             // This timeout would end with the headers of an answer, so each request has a deadline instead.
@@ -144,6 +145,11 @@ internal sealed record S3Settings(Uri? Endpoint, string? Region)
 {
     /// <summary>Measures the <see cref="S3Deadlines">deadlines</see>.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Null for a running member, whose jobs repeat a failed read by themselves.</summary>
+    public DownloadPauses? Pauses { get; init; }
+
+    public static S3Settings ForCommand(Uri? endpoint = null, string? region = null) => new(endpoint, region) { Pauses = new DownloadPauses() };
 }
 
 /// <summary>A bucket, and a folder or file in it: <c>s3://bucket/folder</c>.</summary>

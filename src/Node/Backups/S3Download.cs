@@ -9,13 +9,17 @@ namespace WebEtcd.Node.Backups;
 /// <summary>Reads a file of a bucket. If the connection breaks or stalls, it asks for the rest of the file.</summary>
 internal sealed class S3Download : ForwardStream
 {
-    /// <summary>The number of attempts in a row that may bring no new bytes.</summary>
+    /// <summary>The number of attempts in a row that may bring no new bytes. A command goes on while it has <see cref="DownloadPauses"/>.</summary>
     public const int MaxAttempts = 3;
+
+    /// <summary>The number of those attempts that may wait for their headers in vain.</summary>
+    private const int MaxSilentRequests = 2;
 
     private readonly S3Calls _calls;
     private Stream? _body;
     private bool _hasEnded;
     private int _failedAttempts;
+    private int _silentRequests;
 
     /// <summary>The number of bytes that the caller has received.</summary>
     private long _position;
@@ -76,8 +80,7 @@ internal sealed class S3Download : ForwardStream
             }
             catch (IOException error)
             {
-                CloseBody();
-                if (error is FileNotFoundException || PlaceErrors.IsRefusal(error) || ++_failedAttempts >= MaxAttempts)
+                if (error is FileNotFoundException || PlaceErrors.IsRefusal(error) || !await PrepareNextAttemptAsync(error, cancellation))
                 {
                     throw;
                 }
@@ -87,13 +90,34 @@ internal sealed class S3Download : ForwardStream
         return 0;
     }
 
+    /// <summary>Returns false if the download gives up.</summary>
+    private async Task<bool> PrepareNextAttemptAsync(IOException error, CancellationToken cancellation)
+    {
+        S3Trouble trouble = S3Calls.TroubleOf(error);
+        bool lacksHeaders = _body is null && trouble == S3Trouble.Silence;
+        CloseBody();
+        _failedAttempts++;
+        if (lacksHeaders)
+        {
+            return ++_silentRequests < MaxSilentRequests;
+        }
+
+        if (_failedAttempts > 0 && trouble == S3Trouble.Outage && _calls.Settings.Pauses?.Take() is { } pause)
+        {
+            await Task.Delay(pause, _calls.Settings.Time, cancellation);
+            return true;
+        }
+
+        return _failedAttempts < MaxAttempts;
+    }
+
     private async Task RequestAsync(CancellationToken cancellation)
     {
         // Without a range, the library would compare the ETag with a checksum of the file, but not every store uses a checksum as ETag.
         var range = new ByteRange(string.Create(CultureInfo.InvariantCulture, $"bytes={_position}-"));
         GetObjectRequest request = new() { BucketName = _calls.Address.Bucket, Key = _calls.Address.Path, ByteRange = range };
         GetObjectResponse? response = await _calls.SendAsync(
-            (client, timeout) => GetAsync(client, request, timeout), S3Deadlines.Progress, cancellation);
+            (client, timeout) => GetAsync(client, request, timeout), S3Deadlines.Headers, cancellation);
         _body = response?.ResponseStream;
         (long start, long? length) = response is null ? (_position, _position) : RangeOf(response);
         string? tag = string.IsNullOrEmpty(response?.ETag) ? null : response.ETag;
@@ -133,7 +157,7 @@ internal sealed class S3Download : ForwardStream
             if (read == 0)
             {
                 _hasEnded = repeatedBytes == 0 && _length is null;
-                return _hasEnded ? 0 : throw _calls.Failure("the download ends before the end of the file");
+                return _hasEnded ? 0 : throw _calls.Failure("the download ends before the end of the file", S3Trouble.Outage);
             }
 
             if (repeatedBytes == 0)
@@ -143,6 +167,8 @@ internal sealed class S3Download : ForwardStream
 
                 // The attempt that has brought these bytes does not count when it breaks.
                 _failedAttempts = -1;
+                _silentRequests = 0;
+                _calls.Settings.Pauses?.Renew();
                 return read;
             }
         }

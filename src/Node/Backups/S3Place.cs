@@ -29,7 +29,7 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
             ListObjectsV2Response page = await _calls.SendAsync(
                 (client, timeout) => client.ListObjectsV2Async(request, timeout), S3Deadlines.Request, cancellation);
             files.AddRange((page.S3Objects ?? [])
-                .Where(file => file.Key.Length > Prefix.Length)
+                .Where(file => file.Key.Length > Prefix.Length && !BackupName.IsSideFile(file.Key[Prefix.Length..]))
                 .Select(file => new StoredFile(file.Key[Prefix.Length..], file.Size ?? 0, file.LastModified ?? DateTime.UnixEpoch)));
             request.ContinuationToken = NextTokenOf(page, request.ContinuationToken);
         }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
 using System.Text.Json;
 using Google.Protobuf;
 using Grpc.Core;
@@ -8,6 +7,7 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
+using WebEtcd.Storage.Bolt;
 
 namespace WebEtcd.Node.Following;
 
@@ -330,31 +330,4 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
 
     private Task<AlarmResponse> SetFenceAsync(AlarmRequest.Types.AlarmAction action, CancellationToken cancellation) =>
         connection.CallAsync(SourceMethods.Alarm, new AlarmRequest { Action = action, MemberID = Fence.MemberId, Alarm = AlarmType.Corrupt }, cancellation);
-}
-
-/// <summary>Checks a backup while it arrives. Its last 32 bytes are the SHA-256 hash of the bytes before them.</summary>
-internal sealed class BackupHasher : IDisposable
-{
-    private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-    private byte[] _tail = [];
-
-    public void Append(ReadOnlySpan<byte> bytes)
-    {
-        if (bytes.Length >= SHA256.HashSizeInBytes)
-        {
-            _hash.AppendData(_tail);
-            _hash.AppendData(bytes[..^SHA256.HashSizeInBytes]);
-            _tail = bytes[^SHA256.HashSizeInBytes..].ToArray();
-            return;
-        }
-
-        byte[] joined = [.. _tail, .. bytes];
-        int hashedBytes = Math.Max(0, joined.Length - SHA256.HashSizeInBytes);
-        _hash.AppendData(joined, 0, hashedBytes);
-        _tail = joined[hashedBytes..];
-    }
-
-    public bool IsValid() => _hash.GetHashAndReset().AsSpan().SequenceEqual(_tail);
-
-    public void Dispose() => _hash.Dispose();
 }

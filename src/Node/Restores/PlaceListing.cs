@@ -36,7 +36,7 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
     {
         StampedChains listing = await new ChainStore(place).ListAsync(cancellation);
         BackupChain[] chains = [.. BackupChain.NewestFirst(listing.Chains, now)];
-        string[] backups = [.. (await place.ListAsync(cancellation)).Select(static file => file.Name).Where(BackupName.IsBackup)];
+        string[] backups = listing.BackupNames;
         NoteListing notes = await new NoteStore(place).ListReadableAsync(cancellation);
         IReadOnlyList<Founding> foundings = Founding.Group(notes.Notes.Select(static stored => stored.Note));
         return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups)

@@ -99,7 +99,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         var backup = new BackupReader(file);
         var state = new RestoredState(file.Path, backup.Tables(), backup.History(RestoredState.RaftIndex), backup.Origins())
         {
-            TimeMs = BackupName.TimeOf(BackupName.Unpacked(name))?.ToUnixTimeMilliseconds() ?? 0,
+            TimeMs = BackupName.FindTime(name)?.ToUnixTimeMilliseconds() ?? 0,
         };
         return await WriteAsync(content, content.ChainOf(name), name, BeforeWriting(state, file.Length), request, target);
     }

@@ -18,7 +18,6 @@ internal static class SnapshotCommand
     private const int Failed = 1;
     private const int NothingRestorable = 3;
     private const int CheckFailed = 4;
-    private const int CopyBytes = 1 << 20;
 
     public static Task<int> RunAsync(string[] args) => RunAsync(args, Console.Out, Console.Error);
 
@@ -59,7 +58,7 @@ internal static class SnapshotCommand
         {
             await remarks.WriteLineAsync($"The newest backup there is {backup.Address}.");
             PlaceListing place = await ReadPlaceAsync(backup.Place);
-            DateTimeOffset? takenAt = BackupName.TimeOf(BackupName.Unpacked(backup.Name));
+            DateTimeOffset? takenAt = BackupName.FindTime(backup.Name);
             if (place.ChainOf(backup.Name) is not null || place.Chains.Any(chain => takenAt is null || chain.End.Time >= takenAt))
             {
                 string remedy = offersAt ? "To include them, add --at latest." : "'webetcd snapshot list' shows them.";
@@ -139,17 +138,9 @@ internal static class SnapshotCommand
         string path = TargetOf(options);
         using IDiskFile file = scratch.Create();
         RestoreResult result = await MomentExport.WriteAsync(restorer, options.Request, scratch, file);
-        string saved = await DownloadAsync(result.Description, Read(file).ToAsyncEnumerable(), path, options, requireComplete: static _ => { });
+        IAsyncEnumerable<ReadOnlyMemory<byte>> content = HashCheck.PartsOf(file, offset: 0).ToAsyncEnumerable();
+        string saved = await DownloadAsync(result.Description, content, path, options, requireComplete: static _ => { });
         return $"{saved} {RestoreText.DescribeState(result, options.At)}";
-    }
-
-    private static IEnumerable<ReadOnlyMemory<byte>> Read(IDiskFile file)
-    {
-        byte[] buffer = new byte[CopyBytes];
-        for (long offset = 0; offset < file.Length; offset += CopyBytes)
-        {
-            yield return buffer.AsMemory(0, file.Read(offset, buffer));
-        }
     }
 
     /// <summary>Runs the action on a full backup, and returns the message to print.</summary>

@@ -93,6 +93,20 @@ internal sealed class OriginRecords(IRevisionStore store, OriginLog log)
 /// <summary>Restores the times and origins of a history from a backup.</summary>
 public static class OriginBackup
 {
+    /// <summary>Whether a block can be decoded, and its entries agree with its other fields.</summary>
+    public static bool IsIntact(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            return IsIntact(OriginBlock.FromRow(OriginBlockRow.Parser.ParseFrom(bytes)));
+        }
+        catch (Exception error) when (error is InvalidProtocolBufferException or OverflowException or IndexOutOfRangeException)
+        {
+            // The reader of entries runs past the end of a number that is cut.
+            return false;
+        }
+    }
+
     /// <summary>Adds the blocks to the store of a new state. Returns the entry for its tables; null if there are no blocks.</summary>
     /// <exception cref="InvalidProtocolBufferException">A block is damaged.</exception>
     public static OriginTables? Restore(IEnumerable<ReadOnlyMemory<byte>> blocks, IRevisionStore store)
@@ -112,4 +126,26 @@ public static class OriginBackup
 
         return tables.NextNumber == 0 ? null : tables;
     }
+
+    private static bool IsIntact(OriginBlock block)
+    {
+        var last = new OriginEntry(block.FirstRevision - 1, block.FirstTimeMs, Origin: 0);
+        int count = 0;
+        for (OriginBlock.Reader reader = block.Read(); reader.MoveNext(); count++)
+        {
+            OriginEntry entry = reader.Current;
+            if (entry.Revision <= last.Revision || (uint)entry.Origin >= block.Origins.Count
+                || !IsTime(entry.TimeMs) || !IsTime(entry.TimeMs - block.Origins[entry.Origin].ClockOffsetMs))
+            {
+                return false;
+            }
+
+            last = entry;
+        }
+
+        return (count, last.Revision, last.TimeMs) == (block.Count, block.LastRevision, block.LastTimeMs);
+    }
+
+    /// <summary>Whether it lies in the years 1 to 9999, which can be shown as dates.</summary>
+    private static bool IsTime(long timeMs) => timeMs is >= -62_135_596_800_000 and <= 253_402_300_799_999;
 }

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Google.Protobuf;
@@ -89,7 +88,9 @@ public sealed class BackupReader
         .LastOrDefault();
 
     /// <summary>Blocks with the times and origins of the revisions, in order. Backups of etcd contain no such blocks.</summary>
-    public IEnumerable<ReadOnlyMemory<byte>> Origins() => _boltFile.Read(BackupSchema.Origins).Select(static block => block.Value);
+    public IEnumerable<ReadOnlyMemory<byte>> Origins() => _boltFile.Read(BackupSchema.Origins).Select(block => OriginBackup.IsIntact(block.Value.Span)
+        ? block.Value
+        : throw new StorageException("is damaged: the times and origins of its revisions cannot be read", _file.Path));
 
     /// <summary>Counts the pairs and hashes the content, with the same results as etcdutl.</summary>
     public BackupSummary Summarize()
@@ -234,52 +235,4 @@ public sealed class BackupFile : IDiskFile
     public void Sync() => throw new NotSupportedException();
 
     public void Dispose() => _handle.Dispose();
-}
-
-/// <summary>The SHA-256 at the end of a saved backup. A copy of a server's database file has no hash; its length is a multiple of the sector size.</summary>
-public static class BackupHash
-{
-    private const int SectorBytes = 512;
-    private const int ChunkBytes = 1 << 20;
-
-    /// <summary>Whether the length of the file shows that it ends with a hash.</summary>
-    public static bool IsThere(IDiskFile file)
-    {
-        ArgumentNullException.ThrowIfNull(file);
-        return file.Length % SectorBytes == SHA256.HashSizeInBytes;
-    }
-
-    /// <summary>A database has whole sectors, and may be followed by its hash.</summary>
-    public static bool HasWholeSectors(IDiskFile file) => IsThere(file) || file.Length % SectorBytes == 0;
-
-    /// <summary>Throws <see cref="StorageException"/> if the hash is missing or does not match the content before it.</summary>
-    public static void Verify(IDiskFile file)
-    {
-        ArgumentNullException.ThrowIfNull(file);
-        if (!IsThere(file))
-        {
-            throw new StorageException("has no hash at its end, so its integrity cannot be checked; use --skip-hash-check to accept it anyway", file.Path);
-        }
-
-        long end = file.Length - SHA256.HashSizeInBytes;
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] chunk = new byte[ChunkBytes];
-        for (long offset = 0; offset < end;)
-        {
-            int read = file.Read(offset, chunk.AsSpan(0, (int)Math.Min(ChunkBytes, end - offset)));
-            if (read == 0)
-            {
-                throw new StorageException("ends early", file.Path, offset);
-            }
-
-            hash.AppendData(chunk, 0, read);
-            offset += read;
-        }
-
-        Span<byte> expected = stackalloc byte[SHA256.HashSizeInBytes];
-        if (file.Read(end, expected) != expected.Length || !expected.SequenceEqual(hash.GetHashAndReset()))
-        {
-            throw new StorageException("is damaged: the hash at its end does not match its content (expected sha256 does not match)", file.Path);
-        }
-    }
 }

@@ -203,6 +203,7 @@ internal sealed class BoltFileReader
     {
         (int PageBytes, ulong Root, ulong Pages)? newestMeta = null;
         ulong newestTransaction = 0;
+        bool isCut = false;
         Span<byte> meta = stackalloc byte[BoltFormat.MetaEnd];
 
         // The first meta page contains the page size, which is the offset of the second. If the first meta page is damaged, try all page sizes.
@@ -219,15 +220,24 @@ internal sealed class BoltFileReader
             uint pageBytes = BinaryPrimitives.ReadUInt32LittleEndian(meta[24..]);
             ulong pages = BinaryPrimitives.ReadUInt64LittleEndian(meta[56..]);
             ulong transaction = BinaryPrimitives.ReadUInt64LittleEndian(meta[64..]);
-            bool isValid = pageBytes is >= MinPageBytes and <= MaxPageBytes && pages <= ((ulong)_file.Length / pageBytes) && (offset == 0 || offset == pageBytes);
-            if (isValid && (newestMeta is null || transaction > newestTransaction))
+            if (pageBytes is < MinPageBytes or > MaxPageBytes || (offset != 0 && offset != pageBytes))
+            {
+                continue;
+            }
+
+            if (pages > (ulong)_file.Length / pageBytes)
+            {
+                isCut = true;
+            }
+            else if (newestMeta is null || transaction > newestTransaction)
             {
                 newestTransaction = transaction;
                 newestMeta = ((int)pageBytes, BinaryPrimitives.ReadUInt64LittleEndian(meta[32..]), pages);
             }
         }
 
-        return newestMeta ?? throw new StorageException("is not a backup of etcd, or is damaged: it has no valid meta page", _file.Path);
+        return newestMeta ?? throw new StorageException(
+            isCut ? "is damaged: it is cut short" : "is not a backup of etcd, or is damaged: it has no valid meta page", _file.Path);
     }
 
     private StorageException Damaged(ulong page, string problem) => new($"is damaged: {problem}", _file.Path, (long)page * Math.Max(_pageBytes, 1));

@@ -123,12 +123,15 @@ public sealed class AbsenceRulesTests
     private void AssertKept(int keepCount)
     {
         Assert.Empty(ObsoleteFiles(_place, keepCount));
-        Assert.Empty(PruningRules.FindOldNotes(_place.Judge(), ["n1-"], [], keepCount, Later));
+        Assert.Empty(PruningRules.FindOldNotes(_place.Judge(), ["n1-"], []));
     }
 
     private void AssertPruned(int keepCount)
     {
         Assert.Equal(_dependents, ObsoleteFiles(_place, keepCount));
-        Assert.Equal([_place.Notes[0].Name], PruningRules.FindOldNotes(_place.Judge(), ["n1-"], [], keepCount, Later));
+
+        // A backup that is only displaced may exist, and keeps its note.
+        bool isGone = _place.Absences.GetValueOrDefault(_missing) != BackupAbsence.InDoubt;
+        Assert.Equal(isGone ? [_place.Notes[0].Name] : [], PruningRules.FindOldNotes(_place.Judge(), ["n1-"], []));
     }
 }

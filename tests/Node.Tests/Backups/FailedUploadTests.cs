@@ -133,6 +133,18 @@ public sealed class FailedUploadTests : IDisposable
     }
 
     [Fact]
+    public async Task A_note_that_is_read_back_wrong_is_deleted()
+    {
+        await using AuthNode node = await StartScheduledAsync();
+        Fail("GET", ".json", new S3Fault { Body = "{}" });
+
+        await AttemptAsync(node);
+
+        Assert.Contains(_bucket.Server.Requests, request => Matches(request, "PUT", ".json"));
+        Assert.Empty(Files(".json"));
+    }
+
+    [Fact]
     public async Task Credentials_that_may_not_read_leave_one_note_of_the_member()
     {
         await using AuthNode node = await StartScheduledAsync();

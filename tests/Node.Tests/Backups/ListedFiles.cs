@@ -82,7 +82,7 @@ internal sealed class ListedFiles
 
     public ChainFile AddBase(ulong chain, int at, string backup, ulong? directoryId = OwnDirectory) => AddPiece(chain, at, at, directoryId, backup: backup);
 
-    public PlaceContent List() => new(Backups, _chainFiles, Notes)
+    public PlaceContent List() => new(new StampedChains(Backups, _chainFiles), Notes)
     {
         ChainMarks = _marks,
         UnreadEnds = UnreadEnds,

@@ -30,7 +30,7 @@ public sealed class OwnershipTests
         _place.AddBackup(NameAt(5, "n2"), NoteOf(5, OwnDirectory));
 
         Assert.Equal([oldest], OldBackups(keepCount: 2));
-        Assert.Equal([_place.Notes[0].Name], PruningRules.FindOldNotes(_place.Judge(), Prefixes, [oldest], 2, Later));
+        Assert.Equal([_place.Notes[0].Name], PruningRules.FindOldNotes(_place.Judge(), Prefixes, [oldest]));
     }
 
     [Fact]

@@ -80,6 +80,27 @@ public sealed class S3PlaceTests : IDisposable
         Assert.Empty(_server.Files);
     }
 
+    [Fact]
+    public async Task A_bucket_without_versions_is_asked_for_them_once()
+    {
+        _server.Requests.Clear();
+        _server.KeepsVersions = false;
+        _server.Files["bucket/some/folder/a.db"] = _server.Files["bucket/some/folder/b.db"] = [1];
+
+        await _place.DeleteAllAsync(["a.db", "b.db"], default);
+
+        Assert.Empty(_server.Files);
+        Assert.Single(_server.Requests, line => line.Contains("version", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_side_files_of_macOS_are_not_listed()
+    {
+        _server.Files["bucket/some/folder/a.db"] = _server.Files["bucket/some/folder/._a.db"] = [1];
+
+        Assert.Equal(["a.db"], (await _place.ListAsync(default)).Select(file => file.Name));
+    }
+
     [Theory]
     [InlineData("https://oss-cn-hangzhou.aliyuncs.com", "https://bucket.oss-cn-hangzhou.aliyuncs.com/f")]
     [InlineData("https://bucket.store.example:9000", "https://bucket.store.example:9000/f")]

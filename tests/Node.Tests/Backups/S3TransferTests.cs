@@ -1,4 +1,6 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Options;
+using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Testing;
 using WebEtcd.Testing.S3;
@@ -99,6 +101,102 @@ public sealed class S3TransferTests : IDisposable
     }
 
     [Fact]
+    public async Task An_answer_without_length_and_range_is_read_to_its_end()
+    {
+        _server.ObeysRanges = false;
+        Break(_ => new S3Fault { HasLength = false });
+        Assert.Equal(_content, await DownloadAsync());
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_request_waits_five_minutes_for_its_headers_and_is_repeated_once(int silentRequests)
+    {
+        TaskCompletionSource never = new();
+        Break(number => number <= silentRequests ? new S3Fault(Until: never.Task) : null);
+
+        Task<byte[]> download = DownloadAsync();
+        for (int request = 1; request <= silentRequests; request++)
+        {
+            await Patience.UntilAsync(() => Volatile.Read(ref _requestCount) == request);
+            _time.Advance(TimeSpan.FromMinutes(5) - Second);
+            Assert.Equal(request - 1, _time.Fired);
+            _time.Advance(Second);
+        }
+
+        Assert.Equal(silentRequests == 2, await Record.ExceptionAsync(() => download) is IOException);
+        Assert.Equal(2, _requestCount);
+        never.SetResult();
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task The_files_of_a_command_share_a_minute_of_pauses_and_keep_their_attempts()
+    {
+        PauseLog pauses = new();
+        IBackupPlace place = OpenForCommand(pauses);
+        Break(_ => new S3Fault { SentBytes = 0 });
+
+        await Assert.ThrowsAsync<IOException>(() => DownloadAsync(place));
+        Assert.Equal([0.25, 0.5, 1, 2, 4, 8, 8, 8, 8, 8, 8, 4.25], pauses.Seconds);
+
+        _requestCount = 0;
+        await Assert.ThrowsAsync<IOException>(() => DownloadAsync(place));
+        Assert.Equal((12, S3Download.MaxAttempts), (pauses.Seconds.Count, _requestCount));
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task New_bytes_renew_the_pauses_and_cause_none()
+    {
+        PauseLog pauses = new();
+        Break(number => number > 12 ? null : new S3Fault { SentBytes = number % 6 == 0 ? 1000 : 0 });
+
+        Assert.Equal(_content, await DownloadAsync(OpenForCommand(pauses)));
+        Assert.Equal([0.25, 0.5, 1, 2, 4, 0.25, 0.5, 1, 2, 4], pauses.Seconds);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData(404, "NoSuchKey", false)]
+    [InlineData(403, "AccessDenied", false)]
+    [InlineData(403, "InvalidAccessKeyId", false)]
+    [InlineData(507, "InsufficientStorage", true)]
+    public async Task Only_a_temporary_error_causes_pauses(int status, string code, bool causesPauses)
+    {
+        PauseLog pauses = new();
+        Break(_ => pauses.Seconds.Count == 0 ? new S3Fault(status, code) : null);
+
+        Exception? error = await Record.ExceptionAsync(() => DownloadAsync(OpenForCommand(pauses)));
+
+        Assert.Equal((causesPauses, causesPauses), (error is null, pauses.Seconds.Count > 0));
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_replaced_file_causes_no_pause()
+    {
+        PauseLog pauses = new();
+        Break(number =>
+        {
+            _server.Files[FilePath] = number == 1 ? _content : new byte[9000];
+            return number == 1 ? new S3Fault { SentBytes = 1000 } : null;
+        });
+
+        await Assert.ThrowsAsync<IOException>(() => DownloadAsync(OpenForCommand(pauses)));
+        Assert.Empty(pauses.Seconds);
+    }
+
+    [Fact]
+    public void Commands_pause_and_members_do_not()
+    {
+        Assert.NotNull(SnapshotOptions.Parse(["list", "s3://bucket/f", "--s3-region=here"]).S3.Pauses);
+        Assert.Null(NodeOptionsParser.Parse([], new Dictionary<string, string?>()).Options!.Backups.S3.Pauses);
+    }
+
+    [Fact]
     public async Task An_empty_object_is_an_empty_file()
     {
         _server.Files[FilePath] = [];
@@ -175,11 +273,33 @@ public sealed class S3TransferTests : IDisposable
     private Task UploadAsync() =>
         _place.SaveAsync("a.db", new ReadOnlyMemory<byte>[] { new byte[LargeBytes] }.ToAsyncEnumerable(), check: null, Cancellation);
 
-    private async Task<byte[]> DownloadAsync()
+    private IBackupPlace OpenForCommand(PauseLog pauses) =>
+        BackupPlaces.Open("s3://bucket/f", S3Settings.ForCommand(new Uri(_server.Url)) with { Time = pauses });
+
+    private Task<byte[]> DownloadAsync() => DownloadAsync(_place);
+
+    private static async Task<byte[]> DownloadAsync(IBackupPlace place)
     {
-        await using Stream stored = await _place.OpenAsync("a.db", Cancellation).Soon();
+        await using Stream stored = await place.OpenAsync("a.db", Cancellation).Soon();
         using MemoryStream all = new();
         await stored.CopyToAsync(all, Cancellation).Soon();
         return all.ToArray();
+    }
+
+    /// <summary>Records each pause, and ends it at once. Deadlines are longer than any pause, and keep their time.</summary>
+    private sealed class PauseLog : TimeProvider
+    {
+        public List<double> Seconds { get; } = [];
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            bool isPause = dueTime < S3Deadlines.Request;
+            if (isPause)
+            {
+                Seconds.Add(dueTime.TotalSeconds);
+            }
+
+            return base.CreateTimer(callback, state, isPause ? TimeSpan.Zero : dueTime, period);
+        }
     }
 }

@@ -105,7 +105,7 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
     [Theory]
     [InlineData("flipped", "hash at its end does not match")]
     [InlineData("cut", "is incomplete")]
-    [InlineData("cut at a page", "no valid meta page")]
+    [InlineData("cut at a page", "cut short")]
     [InlineData("cut gzip", "incomplete")]
     [InlineData("text", "not a backup")]
     [InlineData("zstd", "compressed with zstd")]
@@ -155,7 +155,7 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
         await PutAsync("/other/a=1");
         byte[] backup = await SaveAsync();
         await PutAsync("/prod/a=1");
-        Assert.Equal("The upload has no keys in “/prod/”. Check the folder's name, or choose another backup.", await DetailAsync("restore//prod"));
+        Assert.Matches("^The upload has no keys in “/prod/”. Check the folder's name, .*snapshot download .* --at", await DetailAsync("restore//prod"));
         Assert.Equal("The upload has no keys in “other/”. Did you mean “/other/”?", await DetailAsync("restore/other"));
         Assert.Contains("no_key", (await SendAsync("restore", backup)).Text, StringComparison.Ordinal);
         Assert.Contains("'backup' is missing", (await SendAsync("restore//prod")).Text, StringComparison.Ordinal);

@@ -8,6 +8,7 @@ using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Testing.Disk;
@@ -53,6 +54,52 @@ public sealed class SnapshotCommandTests : IDisposable
         await SucceedAsync("restore", Write("a.db", await Backup.Value), "--data-dir", Data, "--wal-dir", PathOf(log));
         Assert.NotEmpty(Directory.GetFiles(PathOf(log), "raft.wal.*"));
         await AssertRestoredAsync(Data);
+    }
+
+    [Theory]
+    [InlineData(8192, "cut short")]
+    [InlineData(8292, "cut short")]
+    [InlineData(-10, "cut short")]
+    [InlineData(-32, "--skip-hash-check")]
+    public async Task Only_a_whole_database_gets_the_advice_to_skip_the_hash_check(int end, string expected)
+    {
+        byte[] backup = await Backup.Value;
+
+        string error = await FailAsync("restore", Write("a.db", backup[..(end > 0 ? end : backup.Length + end)]), "--data-dir", Data);
+
+        Assert.Contains(expected, error, StringComparison.Ordinal);
+        Assert.Equal(end == -32, error.Contains("--skip-hash-check", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Damaged_origins_are_refused_with_the_name_of_the_file()
+    {
+        byte[] backup = [.. await Backup.Value];
+        using (var file = BackupFile.Open(Write("good.db", backup)))
+        {
+            // The block ends with its entries.
+            byte[] block = new BackupReader(file).Origins().Single().ToArray();
+            backup[backup.AsSpan().IndexOf(block) + block.Length - 1] |= 0x83;
+        }
+
+        string error = await FailAsync("restore", Write("bad.db", backup), "--data-dir", Data, "--skip-hash-check");
+
+        Assert.Matches("bad.db.* is damaged: the times and origins", error);
+    }
+
+    [Fact]
+    public async Task A_second_copy_is_dated_by_its_name_and_a_side_file_is_ignored()
+    {
+        Write("place/n1-20200102T000000Z.db", await Backup.Value);
+        Write("place/._n1-20200103T000000Z.db", [0]);
+        Write("place/clusters/._member-1.00000001.json", [0]);
+        string copy = Write("place/n1-20200101T000000Z (1).db", await Backup.Value);
+
+        Assert.Contains("n1-20200102T000000Z.db.", await SucceedAsync("status", PathOf("place")), StringComparison.Ordinal);
+        Assert.Empty((await PlaceListing.ReadAsync(new DirectoryPlace(PathOf("place")), DateTimeOffset.UtcNow, Cancellation)).UnusableNotes);
+        Assert.Contains("2020-01-01", await SucceedAsync("restore", copy, "--data-dir", Data), StringComparison.Ordinal);
+        Assert.Null(BackupName.TimeOfOwn(Path.GetFileName(copy), ["n1-"]));
+        Assert.False(BackupName.IsSideFile(BackupName.PrefixesOf("._n1", [])[0]));
     }
 
     [Fact]

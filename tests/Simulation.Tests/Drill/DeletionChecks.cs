@@ -7,9 +7,6 @@ namespace WebEtcd.Simulation.Tests.Drill;
 /// <summary>Judges each deletion by what the bucket really contains. No file of that bucket may be damaged.</summary>
 internal sealed class DeletionChecks(DrillWorld world)
 {
-    /// <summary>Backups that were displaced while the listings lacked them. Without its note, a backup has no owner, and stays.</summary>
-    private readonly HashSet<string> _withoutNote = [];
-
     private string[] Backups => [.. world.Bucket.Files.Keys.Where(BackupName.IsBackup)];
 
     /// <summary>The newest backups of each member, as many as it keeps.</summary>
@@ -21,7 +18,12 @@ internal sealed class DeletionChecks(DrillWorld world)
     public void OnDeleting(string path)
     {
         world.Checks.Count("deletions judged");
-        _withoutNote.UnionWith(Backups.Where(backup => world.Bucket.IsUnlisted(backup) && IsNoteOf(path, backup)));
+        if (Backups.Any(backup => IsNoteOf(path, backup)))
+        {
+            // Without its note, a backup has no owner, and is never pruned.
+            Violation ??= $"a deletion costs the note of a backup: {path}";
+        }
+
         BackupChain[] before = ChainsWithout(null);
         BackupChain[] after = ChainsWithout(path);
         if (LatestOf(after) < LatestOf(before))
@@ -35,11 +37,6 @@ internal sealed class DeletionChecks(DrillWorld world)
             {
                 Violation ??= $"a deletion costs a moment: {path} is needed for those after {backup}";
             }
-
-            if (IsNoteOf(path, backup))
-            {
-                Violation ??= $"a deletion costs the note of a kept backup: {path}";
-            }
         }
     }
 
@@ -47,7 +44,7 @@ internal sealed class DeletionChecks(DrillWorld world)
     public string[] FindUnpruned()
     {
         IEnumerable<ChainFile> obsolete = ChainsWithout(null).SelectMany(chain => chain.FindObsolete(DateTimeOffset.UnixEpoch));
-        return [.. Backups.Except(KeptBackups).Except(_withoutNote), .. obsolete.Select(file => file.Name)];
+        return [.. Backups.Except(KeptBackups), .. obsolete.Select(file => file.Name)];
     }
 
     private static bool IsNoteOf(string path, string backup) => path.StartsWith($"{NoteStore.Folder}/{backup}.", StringComparison.Ordinal);

@@ -106,7 +106,7 @@ public sealed class S3Server : IAsyncDisposable
         }
 
         response.StatusCode = status;
-        response.ContentLength = answer.Length;
+        response.ContentLength = fault is { HasLength: false } ? null : answer.Length;
         if (call.Request.Method != "HEAD" && answer.Length > 0)
         {
             await response.Body.WriteAsync(answer.AsMemory(0, Math.Min(answer.Length, fault?.SentBytes ?? int.MaxValue)));
@@ -283,6 +283,9 @@ public sealed record S3Fault(int Status = 0, string Code = "", string Message = 
 
     /// <summary>If set, it completes after <see cref="SentBytes"/>, and the connection stays open and silent.</summary>
     public TaskCompletionSource? Stall { get; init; }
+
+    /// <summary>Whether the answer has a Content-Length. Otherwise it is chunked.</summary>
+    public bool HasLength { get; init; } = true;
 
     /// <summary>The target of a redirect.</summary>
     public string? Location { get; init; }

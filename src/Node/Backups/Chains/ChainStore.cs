@@ -18,22 +18,22 @@ internal sealed class ChainStore(IBackupPlace place)
 
     public string AddressOf(ChainFile file) => Files.AddressOf(file.Name);
 
-    public async Task<StampedChains> ListAsync(CancellationToken cancellation)
+    public Task<StampedChains> ListAsync(CancellationToken cancellation) => ListAsync(place.ListAsync, cancellation);
+
+    /// <param name="listBackups">Lists the place of the full backups.</param>
+    public async Task<StampedChains> ListAsync(Func<CancellationToken, Task<IReadOnlyList<StoredFile>>> listBackups, CancellationToken cancellation)
     {
         // A base is written after its full backup. In this order, a base without a backup means that the backup was deleted.
-        IReadOnlyList<StoredFile> files = await Files.ListAsync(cancellation);
-        var backups = (await place.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
-        Dictionary<ChainFile, FileStamp> stamps = [];
-        foreach (StoredFile stored in files)
+        Dictionary<ChainFile, StoredFile> chainFiles = [];
+        foreach (StoredFile stored in (await Files.ListAsync(cancellation)).OrderBy(file => file.Name, StringComparer.Ordinal))
         {
             if (ChainFile.Parse(stored.Name) is { } file)
             {
-                stamps[file] = new FileStamp(stored, file.Backup is null ? null : backups.GetValueOrDefault(file.Backup));
+                chainFiles[file] = stored;
             }
         }
 
-        HashSet<string> names = [.. backups.Keys];
-        return new StampedChains([.. stamps.Keys.GroupBy(file => file.Chain).Select(chain => new BackupChain([.. chain], names))], stamps);
+        return new StampedChains((await listBackups(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name), chainFiles);
     }
 
     /// <summary>Saves a file and reads it back. Returns its size.</summary>

@@ -160,8 +160,7 @@ internal sealed class MemberBackups(
         string[] old = OldBackupsOf(first);
 
         // One wrong listing could hide the chain or the note that makes a backup needed.
-        bool needsConfirmation = old.Length > 0 || OldNotesOf(first, old).Length > 0;
-        Ownership second = needsConfirmation ? await surveyor.SurveyAsync(hasTimeout: true, cancellation) : first;
+        Ownership second = old.Length > 0 ? await surveyor.SurveyAsync(hasTimeout: true, cancellation) : first;
         old = [.. old.Intersect(OldBackupsOf(second))];
         foreach (string name in old)
         {
@@ -172,7 +171,7 @@ internal sealed class MemberBackups(
         // Compares whole names: the files of member n1-a also begin with n1-, and its unfinished backup must not be deleted.
         await place.DeleteUnfinishedAsync(
             name => BackupName.TimeOfOwn(name, prefixes) is not null && second.OwnerOf(name) == Owner.Own, cancellation);
-        string[] oldNotes = [.. OldNotesOf(first, old).Intersect(OldNotesOf(second, old))];
+        string[] oldNotes = [.. PruningRules.FindOldNotes(second, prefixes, old)];
         await surveyor.Notes.DeleteAsync(oldNotes, cancellation);
         foreach (StoredNote stored in second.OwnNotes.Where(stored => oldNotes.Contains(stored.Name)))
         {
@@ -188,9 +187,6 @@ internal sealed class MemberBackups(
             string? lastBase = settings.IsContinuous ? PruningRules.FindLastBase(listing, prefixes, savedAt) : null;
             return [.. SurplusOf(listing).Where(name => name != lastBase)];
         }
-
-        string[] OldNotesOf(Ownership listing, string[] deleted) =>
-            [.. PruningRules.FindOldNotes(listing, prefixes, deleted, settings.KeepCount, savedAt)];
     }
 
     /// <summary>Deletes the note of a backup that has left nothing. If that fails, a later pruning deletes it.</summary>

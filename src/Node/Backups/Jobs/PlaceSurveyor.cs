@@ -186,20 +186,11 @@ internal sealed partial class PlaceSurveyor(
         using OpenWait wait = _listings.Begin();
 
         // A note is written before its full backup, and a base after it. In this order, a listing lacks neither for what it shows.
-        Dictionary<ChainFile, StoredFile> chainFiles = [];
-        foreach (StoredFile stored in (await _chains.Files.ListAsync(cancellation)).OrderBy(file => file.Name, StringComparer.Ordinal))
-        {
-            if (ChainFile.Parse(stored.Name) is { } file)
-            {
-                chainFiles[file] = stored;
-            }
-        }
-
-        var backups = (await LastBackup.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
+        StampedChains files = await _chains.ListAsync(LastBackup.ListAsync, cancellation);
         TimeSpan listedAt = time.GetElapsedTime(_startedAt);
-        ImmutableInterlocked.Update(ref _missed, missed => missed.OnSeen(backups.Keys));
+        ImmutableInterlocked.Update(ref _missed, missed => missed.OnSeen([.. files.Backups.Keys]));
         Dictionary<ulong, HistoryMark> marks = [];
-        var content = new PlaceContent(backups, chainFiles, await Notes.ListAsync(cancellation)) { ChainMarks = marks };
+        var content = new PlaceContent(files, await Notes.ListAsync(cancellation)) { ChainMarks = marks };
         ImmutableInterlocked.Update(ref _missed, missed => missed.OnListed(content, listedAt));
         content = content with
         {
@@ -209,7 +200,7 @@ internal sealed partial class PlaceSurveyor(
         BackupKey? key = keyFile.Read();
         foreach (BackupChain chain in content.Chains)
         {
-            StoredFile last = chainFiles[chain.Last];
+            StoredFile last = files.ChainFiles[chain.Last];
             try
             {
                 if (!_marks.TryGetValue(chain.Id, out ReadMark? known) || known.File != last || known.Key != key)

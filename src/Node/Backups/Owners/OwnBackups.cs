@@ -12,22 +12,12 @@ internal sealed record OwnBackups(IReadOnlyList<string> Names, BackupChain? Chai
     /// <exception cref="IOException">The place cannot be listed.</exception>
     public static async Task<OwnBackups> FindAsync(IBackupPlace place, string member, ulong directoryId, DateTimeOffset now, CancellationToken cancellation)
     {
-        Dictionary<ChainFile, StoredFile> chainFiles = [];
-        foreach (StoredFile stored in await new ChainStore(place).Files.ListAsync(cancellation))
-        {
-            if (ChainFile.Parse(stored.Name) is { } file)
-            {
-                chainFiles[file] = stored;
-            }
-        }
-
-        var backups = (await place.ListAsync(cancellation)).DistinctBy(file => file.Name).ToDictionary(file => file.Name);
-        var content = new PlaceContent(backups, chainFiles, await new NoteStore(place).ListAsync(cancellation));
+        var content = new PlaceContent(await new ChainStore(place).ListAsync(cancellation), await new NoteStore(place).ListAsync(cancellation));
 
         // The damage may hide how far the cluster has come, so no file counts as ahead of it.
         var ownership = new Ownership(content, new OwnCluster(directoryId == 0 ? [] : [directoryId], ulong.MaxValue, long.MaxValue, _ => 0));
         string[] prefixes = BackupName.PrefixesOf(member, [member]);
-        IEnumerable<string> names = backups.Keys
+        IEnumerable<string> names = content.Backups.Keys
             .Where(name => ownership.OwnerOf(name) == Owner.Own)
             .Select(name => (Name: name, TakenAt: BackupName.TimeOfOwn(name, prefixes)))
             .Where(backup => backup.TakenAt <= now + WallClock.Tolerance)

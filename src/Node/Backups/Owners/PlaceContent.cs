@@ -3,15 +3,18 @@ using WebEtcd.Node.Backups.Chains;
 namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>One listing of a place, with what was read to tell whose files these are.</summary>
-/// <param name="Backups">The files of the place itself, by name.</param>
-/// <param name="ChainFiles">The pieces and bases of all chains.</param>
 /// <param name="Notes">The oldest first.</param>
-internal sealed record PlaceContent(
-    IReadOnlyDictionary<string, StoredFile> Backups, IReadOnlyDictionary<ChainFile, StoredFile> ChainFiles, IReadOnlyList<StoredNote> Notes)
+internal sealed record PlaceContent(StampedChains Files, IReadOnlyList<StoredNote> Notes)
 {
-    private readonly HashSet<string?> _withBase = [.. ChainFiles.Keys.Select(file => file.Backup)];
+    private readonly HashSet<string?> _withBase = [.. Files.ChainFiles.Keys.Select(file => file.Backup)];
 
-    public IReadOnlyList<BackupChain> Chains { get; } = ChainsOf(ChainFiles.Keys, Backups.Keys.ToHashSet());
+    /// <summary>The files of the place itself, by name.</summary>
+    public IReadOnlyDictionary<string, StoredFile> Backups => Files.Backups;
+
+    /// <summary>The pieces and bases of all chains.</summary>
+    public IReadOnlyDictionary<ChainFile, StoredFile> ChainFiles => Files.ChainFiles;
+
+    public IReadOnlyList<BackupChain> Chains => Files.Chains;
 
     /// <summary>
     /// From the header of each chain's last file, or of an earlier one that contradicts the member's history. A chain is missing if that file is
@@ -41,9 +44,6 @@ internal sealed record PlaceContent(
     public bool IsCut(string backup) => Backups.TryGetValue(backup, out StoredFile? file)
         && Notes.Where(stored => stored.Note.Backup == backup).ToArray() is [_, ..] notes
         && notes.All(stored => stored.Note.Bytes != file.Bytes);
-
-    private static BackupChain[] ChainsOf(IEnumerable<ChainFile> files, HashSet<string> backups) =>
-        [.. files.GroupBy(file => file.Chain).OrderBy(chain => chain.Key).Select(chain => new BackupChain([.. chain], backups))];
 }
 
 /// <summary>A point in the history of a cluster, as a note or the header of a piece names it.</summary>

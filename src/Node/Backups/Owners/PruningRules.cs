@@ -64,17 +64,19 @@ internal static class PruningRules
         return Array.Find(good, place.Content.HasBase) ?? good.ElementAtOrDefault(1);
     }
 
-    /// <summary>The notes of a member's backups that are gone. Call it only while the member saves no backup.</summary>
+    /// <summary>
+    /// The notes of a member's backups that are gone. A backup that is only displaced may exist although it is not listed, and would never
+    /// be pruned without its note. Call it only while the member saves no backup.
+    /// </summary>
     /// <param name="deleted">The backups that the member has deleted since the listing.</param>
-    public static IEnumerable<string> FindOldNotes(
-        Ownership place, string[] prefixes, IReadOnlyList<string> deleted, int keepCount, DateTimeOffset now)
+    public static IEnumerable<string> FindOldNotes(Ownership place, string[] prefixes, IReadOnlyList<string> deleted)
     {
         HashSet<string> existing = [.. place.Content.Backups.Keys.Except(deleted).Select(BackupName.Unpacked)];
         return place.OwnNotes.Where(stored => stored.Note.Backup is { } backup && IsGone(backup)).Select(stored => stored.Name);
 
         bool IsGone(string backup) => BackupName.TimeOfOwn(backup, prefixes) is not null
             && !existing.Contains(backup)
-            && (deleted.Contains(backup) || AbsenceRules.Judge(place, backup, keepCount, now) != BackupAbsence.InDoubt);
+            && (deleted.Contains(backup) || place.Content.Absences.GetValueOrDefault(backup) != BackupAbsence.InDoubt);
     }
 
     /// <summary>

@@ -92,14 +92,13 @@ internal sealed class SavedCopies
         _hasGoneBackup = false;
         StampedChains listing = await _store.ListAsync(cancellation);
         _files.OnListed(listing.Stamps);
-        IReadOnlyList<StoredFile> files = await _store.Place.ListAsync(cancellation);
         (IReadOnlyList<StoredNote> notes, IReadOnlyList<FileVerdict> unusable) = await new NoteStore(_store.Place).ListReadableAsync(cancellation);
         _problems.AddRange(unusable.Where(note => !note.HasFailed).Select(note => note.Problem));
 
         // Such a note may name a newer backup, or show that a restored cluster is only a copy.
         _unreadNotes.AddRange(unusable.Where(note => note.HasFailed).Select(note => BackupFault.OfPlace(RouteText.Explain(note))));
         var lineage = new Lineage(notes.Select(stored => stored.Note));
-        return new Scope(listing.Chains, lineage, notes, [.. files.Select(file => file.Name).Where(BackupName.IsBackup)]);
+        return new Scope(listing.Chains, lineage, notes, [.. listing.BackupNames]);
     }
 
     private async Task<CopyListing> DescribeAsync(

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
+using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.Disk;
 
 namespace WebEtcd.Node.Backups.Verdicts;
@@ -28,29 +29,21 @@ internal sealed class HashCheck(string address)
     }
 
     /// <summary>Returns the parts of a backup, and throws after the last one.</summary>
-    /// <param name="content">No part is larger than <see cref="BackupCipher.ChunkBytes"/>.</param>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> PassAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> content)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] buffer = new byte[HashBytes + BackupCipher.ChunkBytes];
-        int heldBytes = 0;
+        using var hasher = new BackupHasher();
         await foreach (ReadOnlyMemory<byte> part in content)
         {
-            // The last bytes so far may be the hash, so they are held back.
-            part.CopyTo(buffer.AsMemory(heldBytes));
-            int hashedBytes = Math.Max(0, heldBytes + part.Length - HashBytes);
-            hash.AppendData(buffer, 0, SkipsContent ? 0 : hashedBytes);
-            heldBytes += part.Length - hashedBytes;
-            buffer.AsSpan(hashedBytes, heldBytes).CopyTo(buffer);
+            hasher.Append(part.Span);
             yield return part;
         }
 
-        if (!SkipsContent && !buffer.AsSpan(0, heldBytes).SequenceEqual(hash.GetHashAndReset()))
+        if (!SkipsContent && !hasher.IsValid())
         {
             throw new WrongContentException($"{address} is damaged: the hash at its end does not match its content.");
         }
 
-        if (Expected is not null && !buffer.AsSpan(0, heldBytes).SequenceEqual(Expected.Span))
+        if (Expected is not null && !hasher.Tail.SequenceEqual(Expected.Span))
         {
             throw new WrongContentException($"{address} is not the full backup that the change files build on.");
         }

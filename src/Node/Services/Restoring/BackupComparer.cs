@@ -77,7 +77,10 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
             return record.KeyValue.Key.Span.StartsWith(similar);
         });
         string place = prefix.IsEmpty ? "" : $" in {Quote(prefix)}";
-        string advice = hasSimilar && !prefix.IsEmpty ? $"Did you mean {Quote(similar)}?" : "Check the folder's name, or choose another backup.";
+        string advice = hasSimilar && !prefix.IsEmpty
+            ? $"Did you mean {Quote(similar)}?"
+            : "Check the folder's name, or choose another backup. With a continuous backup, "
+                + "'webetcd snapshot download LOCATION before.db --at TIME' saves the state of any earlier time. Then upload that file.";
         return new EtcdException(StatusCode.NotFound, $"{query.Name} has no keys{place}. {advice}");
     }
 

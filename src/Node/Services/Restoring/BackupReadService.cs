@@ -45,7 +45,7 @@ internal sealed class BackupReadService(
         {
             IEnumerable<ListedBackup> backups = (await _place.ListAsync(context.Cancellation))
                 .Where(file => BackupName.IsBackup(BackupName.Unpacked(file.Name)) && !file.Name.StartsWith('.'))
-                .Select(file => new ListedBackup(file.Name, BackupName.TimeOf(BackupName.Unpacked(file.Name)) ?? file.ChangedAt, file.Bytes));
+                .Select(file => new ListedBackup(file.Name, BackupName.FindTime(file.Name) ?? file.ChangedAt, file.Bytes));
             return new BackupList(_place.Address, [.. backups.OrderByDescending(backup => backup.TakenAt)]);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

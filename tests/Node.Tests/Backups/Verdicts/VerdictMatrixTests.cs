@@ -107,9 +107,9 @@ public sealed partial class VerdictMatrixTests(SavedChains chains) : IClassFixtu
         ChainFile piece = copy.PieceOf(3);
         if (target == Target.PieceWithTwin)
         {
-            // Of two equal pieces, a restore takes the one that is listed first.
+            // Of two equal pieces, a restore takes the one whose name comes first.
             File.Copy(copy.PathOf(piece), copy.PathOf(piece with { Writer = piece.Writer + 1 }));
-            piece = copy.Files.First(file => file.Backup is null && file.To == piece.To);
+            piece = copy.Files.Where(file => file.Backup is null && file.To == piece.To).MinBy(file => file.Name, StringComparer.Ordinal)!;
         }
 
         return target switch

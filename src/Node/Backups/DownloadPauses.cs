@@ -1,0 +1,37 @@
+namespace WebEtcd.Node.Backups;
+
+/// <summary>
+/// The growing pauses with which a command waits for a storage service that restarts. All files of the command share them, or a service
+/// that is down would cost a minute for each file. Thread-safe.
+/// </summary>
+internal sealed class DownloadPauses
+{
+    public static readonly TimeSpan MaxTotal = TimeSpan.FromMinutes(1);
+
+    private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Longest = TimeSpan.FromSeconds(8);
+
+    private readonly Lock _gate = new();
+    private TimeSpan _total;
+
+    /// <summary>Returns the next pause; null if the time is used up.</summary>
+    public TimeSpan? Take()
+    {
+        lock (_gate)
+        {
+            // Each pause is as long as all before it, plus the shortest.
+            TimeSpan pause = new[] { _total + Shortest, Longest, MaxTotal - _total }.Min();
+            _total += pause;
+            return pause > TimeSpan.Zero ? pause : null;
+        }
+    }
+
+    /// <summary>Call when a download has brought new bytes.</summary>
+    public void Renew()
+    {
+        lock (_gate)
+        {
+            _total = TimeSpan.Zero;
+        }
+    }
+}
