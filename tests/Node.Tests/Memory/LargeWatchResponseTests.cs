@@ -34,6 +34,19 @@ public sealed class LargeWatchResponseTests
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public void A_modest_event_is_sent_in_pieces_only_while_memory_is_tight()
+    {
+        ClientBuffers buffers = new ClientMemory(_budget, TimeProvider.System).Responses;
+        var modest = new WatchResponse { Events = { CreatePut("k"u8, new byte[2 * ClientMemory.SmallBytes]) } };
+        Assert.False(HttpBuffers.NeedsPieces(modest, buffers));
+
+        Assert.True(buffers.Share.TryTake(buffers.Share.LimitBytes / 2));
+
+        Assert.True(HttpBuffers.NeedsPieces(modest, buffers));
+        Assert.False(HttpBuffers.NeedsPieces(new WatchResponse { Events = { CreatePut("k"u8, new byte[1]) } }, buffers));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -31,6 +31,19 @@ public sealed class MemberChangeCheckTests
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_change_that_arrives_during_the_check_of_the_caller_is_considered()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        int checks = 0;
+        ValueTask<EtcdError?> CheckAsync() => new(++checks > 1 ? EtcdErrors.MemberNotFound : null);
+
+        EtcdError? error = await TokenNode.ErrorOfAsync(node.Get<MemberChangeCheck>().RequireAsync(CheckAsync, CallContext.None));
+
+        Assert.Equal(EtcdErrors.MemberNotFound, error);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task The_caller_is_checked_again_before_the_second_refusal()
     {
         await using AuthNode node = await AuthNode.StartAsync();

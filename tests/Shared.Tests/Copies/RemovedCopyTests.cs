@@ -69,6 +69,17 @@ public sealed class RemovedCopyTests
         Assert.Equal(["SetAside n1", "Add n3"], steps.Where(step => step is "SetAside n1" or ['A', ..]));
     }
 
+    [Theory]
+    [InlineData(true, "Restore n1 n2 n3")]
+    [InlineData(false, "Restore n2 n3")]
+    public void A_restore_includes_the_removed_member_only_if_its_flags_name_it(bool isNamed, string expected)
+    {
+        DataCopy first = Member(2, 19) with { RestoreArguments = "--name n2" };
+        first = isNamed ? first : first with { State = first.State with { Members = [Row(2), Row(3)] } };
+
+        Assert.Contains(expected, StepsOf(Assert.Single(Plan(Removed(20), first, Member(3, 19), Backup(25)).Options)));
+    }
+
     [Fact]
     public void The_remaining_members_resume_without_it() =>
         Assert.Equal(["Start n2 n3"], StepsOf(Assert.Single(Plan(Removed(20), OnDisk(Member(2, 20)), OnDisk(Member(3, 20))).Options)));

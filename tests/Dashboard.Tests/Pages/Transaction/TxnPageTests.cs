@@ -38,6 +38,10 @@ public sealed class TxnPageTests : IAsyncDisposable
         Assert.EndsWith("/ui/txn", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_empty_form_offers_no_Clear() =>
+        Assert.DoesNotContain(_context.Open<TxnPage>("/ui/txn").FindAll("button"), button => button.TextContent == "Clear");
+
     [Theory]
     [InlineData("/ui/txn")]
     [InlineData("/ui/txn?then=put%20k%20v")]

@@ -1,4 +1,6 @@
 using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Rendering;
@@ -39,6 +41,26 @@ public sealed class CopyFolderTests
         Assert.True(page.Find(".bulk__run .button").HasAttribute("disabled"));
         page.Find(".bulk__form").Submit();
         page.WaitForAssertion(() => Assert.False(page.Find(".bulk__run .button").HasAttribute("disabled")));
+    }
+
+    [Fact]
+    public async Task A_change_of_the_form_during_the_run_leaves_the_address()
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("/old/a", "1");
+        TaskCompletionSource start = new();
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>(Address);
+        page.WaitForAssertion(() => Assert.False(page.Find(".bulk__run .button").HasAttribute("disabled")));
+        context.RunLog.BeforeList = () => start.Task;
+        Task run = page.Find(".bulk__run .button").ClickAsync(new());
+        page.WaitForAssertion(() => Assert.True(page.Find("input[name=bulk-target]").HasAttribute("disabled")));
+
+        // The browser has sent this event before the field was disabled.
+        await page.Find("input[name=bulk-target]").ChangeAsync(new() { Value = "/other/" });
+
+        Assert.DoesNotContain("other", context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
+        start.SetResult();
+        await run;
     }
 
     [Fact]
