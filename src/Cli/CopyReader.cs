@@ -86,9 +86,10 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             return MemberReply.Without(address, Absence.Unread, "its release cannot report the state of its data", name);
         }
 
-        return findings.TryGetProperty("empty", out JsonElement empty) && empty.GetBoolean()
+        MemberReply reply = IsSet(findings, "empty")
             ? MemberReply.Without(address, Absence.Empty, "it is waiting to join, and has no data", name)
             : MemberReply.Without(address, Absence.Waiting, "it is waiting to join or to be replaced, and may have data", name);
+        return reply with { PeerUrls = [.. ItemsOf(findings, "peerUrls").Select(url => url.ToString())] };
     }
 
     /// <summary>An earlier release names the leader that it remembers, so this command asks for the confirmation.</summary>
@@ -155,8 +156,16 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             Damage = state.TryGetProperty("damage", out JsonElement damage) ? damage.GetString() : null,
             LogDirectory = state.GetProperty("walDirectory").ToString(),
             AdvertisedPeerUrls = [.. ItemsOf(state, "advertisedPeerUrls").Select(url => url.ToString())],
+            RestoredFrom = state.TryGetProperty("restoredFrom", out JsonElement source) ? SourceOf(source) : null,
         };
     }
+
+    private static RestoreSource SourceOf(JsonElement source) => new(
+        source.GetProperty("backup").ToString(),
+        source.GetProperty("chain").ToString(),
+        source.GetProperty("moment").ToString(),
+        source.GetProperty("revision").GetInt64(),
+        source.GetProperty("startRevision").GetInt64());
 
     private static KnownMember MemberOf(JsonElement member) =>
         new(IdOf(member.GetProperty("id")), member.GetProperty("name").ToString(), TextsOf(member, "peerUrls"))

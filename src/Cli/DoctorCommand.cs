@@ -50,13 +50,15 @@ internal static class DoctorCommand
         (IReadOnlyList<MemberReply> replies, RecoveryPlan? plan) = await survey.RunAsync(endpoints);
         Visit[] found = await Task.WhenAll(replies.Skip(endpoints.Count).Select(reply => VisitFoundAsync(reply, options, login)));
         DoctorAnswer[] answers = [.. named, .. await AddClustersAsync(found, options, login)];
+        DataCopy[] members = [.. replies.Select(reply => reply.Own).OfType<DataCopy>()];
+        var etcdctl = new EtcdctlAccess(options.EtcdctlFlags, members, Environment.GetEnvironmentVariable);
 
         await WriteAsync(output, found.SelectMany(visit => visit.Lines));
         await WriteAsync(output, DoctorSummary.BackupLinesOf(answers));
-        await WriteAsync(output, FindingText.LinesOf(answers, plan));
+        await WriteAsync(output, FindingText.LinesOf(answers, plan, etcdctl));
         await WriteAsync(output, plan is null && Array.TrueForAll(visits, visit => visit.IsUnreachable) ? ["", NoAnswer] : []);
         await WriteAsync(output, plan is null ? [] : PlanText.LinesOf(plan, survey.AlwaysCompares, Environment.GetEnvironmentVariable));
-        await WriteAsync(output, DoctorSummary.LinesOf(answers, together, hasPlan: plan is not null));
+        await WriteAsync(output, DoctorSummary.LinesOf(answers, together, plan));
 
         // The exit code is about the named members. Those that were only found count through the plan.
         bool servesNewest = plan is null or { Options: [{ Remedy: Remedy.None }] }

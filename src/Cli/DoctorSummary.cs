@@ -1,4 +1,5 @@
 using System.Text.Json;
+using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
 
@@ -70,8 +71,8 @@ internal static class DoctorSummary
     }
 
     /// <param name="endpoints">Whether the endpoints are one cluster; null if only one was named.</param>
-    /// <param name="hasPlan">Whether the screen has a plan, which then is the only advice.</param>
-    public static IEnumerable<string> LinesOf(IReadOnlyList<DoctorAnswer> answers, Check? endpoints, bool hasPlan)
+    /// <param name="plan">The plan on the screen, which then is the only advice; null for none.</param>
+    public static IEnumerable<string> LinesOf(IReadOnlyList<DoctorAnswer> answers, Check? endpoints, RecoveryPlan? plan)
     {
         IEnumerable<Check> ofMembers = answers.SelectMany(answer => answer.Checks ?? [], (answer, check) => (answer.Member, Check: check))
             .GroupBy(pair => pair.Check.Name)
@@ -93,10 +94,10 @@ internal static class DoctorSummary
 
         string[] lines =
         [
-            .. checks.Concat(isSplit ? [] : FindGaps(answers))
+            .. checks.Concat(isSplit ? [] : FindGaps(answers, plan))
                 .OrderBy(check => check.Result)
                 .Select(check => $"  {check.ResultWord + ":",-11}{check.Sentence}"),
-            .. isSplit && !hasPlan ? [$"    What to do: {EndpointCheck.NextStep}"] : Array.Empty<string>(),
+            .. isSplit && plan is null ? [$"    What to do: {EndpointCheck.NextStep}"] : Array.Empty<string>(),
         ];
         return lines.Length == 0 ? [] : ["", "Checks:", .. lines];
     }
@@ -108,7 +109,7 @@ internal static class DoctorSummary
         return (same.All(pair => pair.Check.Result == worst.Result) ? null : member, worst);
     }
 
-    private static IEnumerable<Check> FindGaps(IReadOnlyList<DoctorAnswer> answers)
+    private static IEnumerable<Check> FindGaps(IReadOnlyList<DoctorAnswer> answers, RecoveryPlan? plan)
     {
         string[] waiting = [.. answers.Where(answer => answer.IsWaiting).Select(answer => answer.Member).Distinct()];
         if (waiting.Length > 0)
@@ -125,9 +126,15 @@ internal static class DoctorSummary
                 $"The release of {string.Join(", ", old)} does not report what it has checked");
         }
 
+        // A member that has never started is listed by its ID, and only the plan knows which waiting process it is.
+        IEnumerable<string> waitingIds = (plan?.Facts.Absent ?? [])
+            .Where(absent => waiting.Contains(absent.Member.Name))
+            .Select(absent => $"{absent.Member.Id:x}");
         string[] unasked =
         [
-            .. answers.SelectMany(answer => answer.Report.Members).Select(member => member.Name).Except(answers.Select(answer => answer.Member)),
+            .. answers.SelectMany(answer => answer.Report.Members)
+                .Select(member => member.Name)
+                .Except(answers.Select(answer => answer.Member).Concat(waitingIds)),
         ];
         if (unasked.Length > 0)
         {

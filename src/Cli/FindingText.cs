@@ -17,7 +17,7 @@ internal static class FindingText
         FindingCodes.MemberUnreachable.Name, FindingCodes.JoinWaits.Name, FindingCodes.BackupsHaveLostWrites.Name,
     ];
 
-    public static IEnumerable<string> LinesOf(IReadOnlyList<DoctorAnswer> answers, RecoveryPlan? plan)
+    public static IEnumerable<string> LinesOf(IReadOnlyList<DoctorAnswer> answers, RecoveryPlan? plan, EtcdctlAccess etcdctl)
     {
         List<List<Report>> groups = [];
         foreach (Report report in answers.SelectMany(answer => answer.FindingBodies.Select(body => new Report(answer, body))))
@@ -32,10 +32,10 @@ internal static class FindingText
             }
         }
 
-        return groups.OrderBy(group => group[0].Rank).SelectMany(group => LinesOf(group, namesMembers: answers.Count > 1, plan));
+        return groups.OrderBy(group => group[0].Rank).SelectMany(group => LinesOf(group, namesMembers: answers.Count > 1, plan, etcdctl));
     }
 
-    private static IEnumerable<string> LinesOf(List<Report> same, bool namesMembers, RecoveryPlan? plan)
+    private static IEnumerable<string> LinesOf(List<Report> same, bool namesMembers, RecoveryPlan? plan, EtcdctlAccess etcdctl)
     {
         // A cause may speak of "this node", which is the first member.
         Report first = same[0];
@@ -55,9 +55,9 @@ internal static class FindingText
             yield break;
         }
 
-        string[] nextStep = first["next_step"].Split('\n');
+        string[] nextStep = etcdctl.Complete([.. first["next_step"].Split('\n'), first["command"]], first.Answer, first["subject"]);
         yield return $"    What to do: {nextStep[0]}";
-        foreach (string line in nextStep.Skip(1).Append(first["command"]).Where(line => line.Length > 0))
+        foreach (string line in nextStep.Skip(1).Where(line => line.Length > 0))
         {
             yield return $"      {line}";
         }

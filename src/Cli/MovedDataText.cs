@@ -38,9 +38,11 @@ internal static class MovedDataText
 
     public static IEnumerable<string> WarnOfRecordedUrls(RecoveryPlan plan)
     {
+        // With another URL, the rest of a half-finished restore would be another cluster.
         string[] names =
         [
-            .. plan.Options.SelectMany(option => option.Steps)
+            .. plan.Options.Where(option => option.Remedy != Remedy.FinishRestore)
+                .SelectMany(option => option.Steps)
                 .Where(step => step.Kind is StepKind.Add or StepKind.Restore && step.Command.Contains("://", StringComparison.Ordinal))
                 .SelectMany(step => step.Members)
                 .Except(plan.Facts.Copies.Where(copy => copy.Kind == CopyKind.Member).Select(copy => copy.Name)),

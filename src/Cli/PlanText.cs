@@ -139,7 +139,7 @@ internal static class PlanText
         }
 
         RecoveryStep[] steps = [.. plan.AheadOfDisk.Select(copy => RecoverySteps.SaveKeys(copy.Name, [$"--endpoints={copy.Address}", .. flags]))];
-        return [Reason, .. AskToUnset(steps, flags, readVariable), .. steps.Select(step => $"  {step}")];
+        return [Reason, .. AskToUnset(steps, readVariable), .. steps.Select(step => $"  {step}")];
     }
 
     /// <summary>Names the damaged directories that the steps leave alone. A running member has a finding instead.</summary>
@@ -256,7 +256,7 @@ internal static class PlanText
         lines.AddRange(plan.Kind == PlanKind.Choice ? DescribeChoice(plan) : [DescribeStep(plan)]);
         lines.AddRange(DescribeDamage(plan));
         lines.AddRange(MovedDataText.WarnOfRecordedUrls(plan));
-        lines.AddRange(AskToUnset(plan.Options.SelectMany(option => option.Steps), plan.Facts.EtcdctlFlags, readVariable));
+        lines.AddRange(AskToUnset(plan.Options.SelectMany(option => option.Steps), readVariable));
         foreach (RecoveryOption option in plan.Options)
         {
             if (plan.Kind == PlanKind.Choice)
@@ -274,6 +274,12 @@ internal static class PlanText
             if (RecoveryRules.PlanIfMoved(plan, option) is { } ifMoved)
             {
                 IEnumerable<string> advice = AdviseIfMoved(ifMoved, firstNumber: option.Steps.Count + 1, readVariable);
+                lines.AddRange(advice.Select(line => plan.Kind == PlanKind.Choice ? $"  {line}" : line));
+            }
+
+            if (option.LastResort is { } forced)
+            {
+                IEnumerable<string> advice = AdviseLastResort(forced, firstNumber: option.Steps.Count + 1, readVariable);
                 lines.AddRange(advice.Select(line => plan.Kind == PlanKind.Choice ? $"  {line}" : line));
             }
         }
@@ -302,10 +308,18 @@ internal static class PlanText
             .. DescribeDamage(plan),
             .. MovedDataText.WarnOfRecordedUrls(plan),
             .. MovedDataText.WarnOfUnasked(forced),
-            .. AskToUnset(forced.Steps, plan.Facts.EtcdctlFlags, readVariable),
+            .. AskToUnset(forced.Steps, readVariable),
             .. forced.Steps.Select((step, place) => $"  {firstNumber + place}. {step}"),
         ];
     }
+
+    private static List<string> AdviseLastResort(RecoveryOption forced, int firstNumber, Func<string, string?> readVariable) =>
+    [
+        $"Only if that backup can no longer be restored, take steps {firstNumber} to {firstNumber + forced.Steps.Count - 1} instead. "
+            + $"They use the data of {NameOf(forced.Kept)} to start a new single-member cluster. {AfterForce}",
+        .. AskToUnset(forced.Steps, readVariable),
+        .. forced.Steps.Select((step, place) => $"  {firstNumber + place}. {step}"),
+    ];
 
     /// <summary>Warns of a damaged copy that the steps go on with, and says why they pass over another one.</summary>
     private static IEnumerable<string> DescribeDamage(RecoveryPlan plan)
@@ -326,19 +340,8 @@ internal static class PlanText
         }
     }
 
-    /// <summary>Names the variables that are set, and whose flags the printed commands of etcdctl have.</summary>
-    private static string[] AskToUnset(IEnumerable<RecoveryStep> steps, IReadOnlyList<string> etcdctlFlags, Func<string, string?> readVariable)
-    {
-        string[] variables =
-        [
-            .. etcdctlFlags.Prepend("--endpoints")
-                .Select(flag => "ETCDCTL_" + flag.Split('=')[0].TrimStart('-').Replace('-', '_').ToUpperInvariant())
-                .Where(name => !string.IsNullOrEmpty(readVariable(name))),
-        ];
-        return variables.Length > 0 && steps.Any(step => step.Command.StartsWith("etcdctl ", StringComparison.Ordinal))
-            ? [$"etcdctl rejects a flag whose environment variable is also set, so first run: unset {string.Join(' ', variables)}"]
-            : [];
-    }
+    private static string[] AskToUnset(IEnumerable<RecoveryStep> steps, Func<string, string?> readVariable) =>
+        EtcdctlAccess.AskToUnset(steps.Select(step => step.Command), readVariable);
 
     private static string DescribeStep(RecoveryPlan plan)
     {
@@ -363,6 +366,8 @@ internal static class PlanText
                 + $"The steps therefore use it to start a new single-member cluster. {AfterForce}",
             Remedy.Rescue => $"{newest} Its member was removed from the cluster, and no intact data set that was read has the same writes. "
                 + "The steps therefore save a backup of it, and restore the cluster from that backup.",
+            Remedy.FinishRestore => $"The restore of {kept} is half-finished: its cluster has not had a leader, "
+                + "and the other members have no data. The steps restore them to the same state.",
             _ => $"{newest} The steps restore the cluster from this backup, so it will have only the writes in that backup.",
         };
     }

@@ -80,7 +80,8 @@ public sealed class PlanTextTests
         RecoveryPlan plan = RecoveryRules.Plan(new RecoveryFacts([Member(1, state => state), other], []));
         using var body = JsonDocument.Parse($$"""{"member": "n1", "findings": [{"code": "{{code}}", "level": "error"}]}""");
 
-        IEnumerable<string> lines = FindingText.LinesOf([new DoctorAnswer(new Uri("http://n1:2379"), body.RootElement)], plan);
+        IEnumerable<string> lines = FindingText.LinesOf(
+            [new DoctorAnswer(new Uri("http://n1:2379"), body.RootElement)], plan, new EtcdctlAccess([], [], _ => null));
 
         Assert.Equal(serves, lines.Contains("    The cluster serves now: n2 has a leader."));
     }

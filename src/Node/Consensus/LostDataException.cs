@@ -16,7 +16,7 @@ internal sealed class LostDataException : IOException
             + "Otherwise "
             + (joins
                 ? $"{RecoverySteps.MoveData(dataDirectory)}, and start it: --join then replaces it."
-                : Replacement(memberId, name, peerUrls)))
+                : $"replace the member. {RecoverySteps.ReplaceAfterExit(new KnownMember(memberId, name, peerUrls))}"))
     {
     }
 
@@ -41,8 +41,4 @@ internal sealed class LostDataException : IOException
         + "If one of those directories is lost, "
         + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, "
         + "and prints a recovery plan.");
-
-    /// <summary>How to replace a member that has lost its data, as the end of a sentence.</summary>
-    public static string Replacement(ulong memberId, string name, IReadOnlyList<string> peerUrls) =>
-        $"replace the member.{RecoverySteps.Numbered(RecoverySteps.Replace(new KnownMember(memberId, name, peerUrls), []))}";
 }

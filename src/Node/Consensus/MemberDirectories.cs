@@ -93,7 +93,8 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
             ? ($"{name} has lost its data",
                 "It started with another data directory than before. It lacks writes that it has acknowledged, so this node ignores it.",
                 "If its old data directory still exists, start the member with that directory. "
-                + $"Otherwise {LostDataException.Replacement(member.Id, member.Name, member.PeerUrls)}")
+                + $"Otherwise replace the member. {RecoverySteps.NeedsQuorum}"
+                + RecoverySteps.Numbered(RecoverySteps.Replace(new KnownMember(member.Id, member.Name, member.PeerUrls), [])))
             : ($"{name} has the data of another founding",
                 "It started with a data directory that has served in another cluster with the same names, so this node ignores it. "
                 + "That happens if the cluster was bootstrapped again while its volumes were not mounted. "

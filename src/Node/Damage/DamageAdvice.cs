@@ -37,7 +37,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
         {
             // With --join, a start fails only if the process cannot ask to be replaced.
             return $"{DamageChecks.DiskWarning} If the other members have a quorum, --join replaces this member when "
-                + "it starts without data. "
+                + $"it starts without data. {RecoverySteps.NeedsQuorum} "
                 + RecoverySteps.SetAside(advice.Self(memberId), DamageChecks.FolderLabel);
         }
 
@@ -61,8 +61,8 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
 
         if (!isAlone)
         {
-            string steps = RecoverySteps.Numbered(RecoverySteps.Replace(Self(memberId), [], DamageChecks.FolderLabel));
-            return $"{DamageChecks.DiskWarning} If the other members have a quorum, replace this member; otherwise keep its data.{steps}";
+            string steps = RecoverySteps.ReplaceAfterExit(Self(memberId), DamageChecks.FolderLabel);
+            return $"{DamageChecks.DiskWarning} If the other members have a quorum, replace this member. {steps}";
         }
 
         using var limit = new CancellationTokenSource(maxSearch);

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
+using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Memory;
@@ -69,6 +70,7 @@ internal static class DirectoryCopy
                 IsRemoved = isRemoved,
                 Damage = storage.Verifier.Damage?.Message,
                 LogDirectory = logDirectory ?? "",
+                RestoredFrom = RestoreRecords.SourceOf(storage.RestoreFile.Read(), summary.Term),
             },
             DataDirectory = options.DataDirectory,
             RestoreArguments = MemberFlags.ForRestore(machine.Membership, identity.MemberId, options.DataDirectory, logDirectory),

@@ -3,6 +3,7 @@ using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
@@ -30,6 +31,7 @@ internal sealed class RunningCopies(
     BackupJobs backups)
 {
     private readonly QuorumProof _quorum = new(consensus, reads, clock);
+    private readonly byte[] _restoreRecord = storage.RestoreFile.Read();
 
     /// <param name="revisions">The revisions whose times are wanted.</param>
     public async Task<CopyListing> ListAsync(bool readsBackups, IReadOnlyList<long> revisions, CancellationToken cancellation)
@@ -69,6 +71,7 @@ internal sealed class RunningCopies(
             Damage = storage.Verifier.Damage?.Message,
             LogDirectory = logDirectory ?? "",
             AdvertisedPeerUrls = MemberFlags.GivenPeerUrls(options),
+            RestoredFrom = RestoreRecords.SourceOf(_restoreRecord, consensus.Status?.LastTerm),
         };
         return new DataCopy(CopyKind.Member, options.Member.Name, MemberCopy.Summarize(machine, consensus), machine.AppliedIndex)
         {

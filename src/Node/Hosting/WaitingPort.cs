@@ -193,7 +193,13 @@ internal sealed class WaitingPort(NodeOptions options, NodeTls tls)
                 ["next_step"] = reason.NextStep,
             };
             bool isEmpty = Process is Applicant { IsEmpty: true };
-            var body = new JsonObject { ["member"] = name, ["empty"] = isEmpty, ["findings"] = new JsonArray(finding) };
+            var body = new JsonObject
+            {
+                ["member"] = name,
+                ["empty"] = isEmpty,
+                ["peerUrls"] = new JsonArray([.. UrlText.Of(options.Member.InitialAdvertisePeerUrls).Select(url => JsonValue.Create(url))]),
+                ["findings"] = new JsonArray(finding),
+            };
             return WriteJsonAsync(http, StatusCodes.Status200OK, body);
         }
 

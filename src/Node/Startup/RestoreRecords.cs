@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using WebEtcd.Node.Consensus;
+using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Protos.Backups;
 
 namespace WebEtcd.Node.Startup;
@@ -16,6 +18,19 @@ internal static class RestoreRecords
         {
             return null;
         }
+    }
+
+    /// <summary>Returns null like <see cref="Parse"/>, and once the data has had a leader. No plan needs the record after that.</summary>
+    /// <param name="lastTerm">The term of the last entry of the log.</param>
+    public static RestoreSource? SourceOf(ReadOnlySpan<byte> bytes, ulong? lastTerm)
+    {
+        if (lastTerm != MembershipEntry.FoundingTerm || Parse(bytes) is not { } record)
+        {
+            return null;
+        }
+
+        string chain = record.SourceMoment.Length > 0 ? $"{record.SourceChain:x16}" : "";
+        return new RestoreSource(record.SourceBackup, chain, record.SourceMoment, record.SourceRevision, record.StartRevision);
     }
 
     /// <summary>The arguments of <c>snapshot restore</c> that give the same state again.</summary>

@@ -14,6 +14,9 @@ public sealed record MemberAddress(Uri Url, string? Name = null, bool GetsPasswo
 /// <param name="Reason">Why there is no copy, without a full stop.</param>
 public sealed record MemberReply(MemberAddress Address, string Name, CopyListing Listing, Absence? Absence = null, string Reason = "")
 {
+    /// <summary>The peer URLs of a process that waits. Empty for an earlier release.</summary>
+    public IReadOnlyList<string> PeerUrls { get; init; } = [];
+
     public DataCopy? Own => Absence is null ? Listing.Copies[0] : null;
 
     public static MemberReply Without(MemberAddress address, Absence absence, string reason, string name = "") =>
@@ -75,9 +78,18 @@ public static class MemberSearch
         bool IsNamedElsewhere(KnownMember row) =>
             !row.IsStarted && rows.Any(other => other.IsStarted && other.PeerUrls.Intersect(row.PeerUrls).Any());
 
+        // Only its peer URL identifies the process of such a member, and only if no other process has that URL.
+        KnownMember WithNameOfProcess(KnownMember row) => !row.IsStarted
+            && replies.Where(reply => reply.PeerUrls.Intersect(row.PeerUrls).Any()).Select(NameOf).Distinct().ToArray() is [{ } name]
+            && rows.All(other => other.Name != name)
+            && owners.All(copy => copy.Name != name && copy.State.MemberId != row.Id)
+                ? row with { Name = name }
+                : row;
+
         List<AbsentMember> absent = [];
         HashSet<MemberReply> matched = [];
-        foreach (IGrouping<string, KnownMember> same in rows.Where(row => !IsNamedElsewhere(row)).GroupBy(row => row.Name))
+        IEnumerable<KnownMember> unique = rows.Where(row => !IsNamedElsewhere(row)).Select(WithNameOfProcess);
+        foreach (IGrouping<string, KnownMember> same in unique.GroupBy(row => row.Name))
         {
             MemberReply[] own = [.. replies.Where(reply => IsReplyOf(reply, same))];
             matched.UnionWith(own);

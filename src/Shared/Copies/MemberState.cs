@@ -40,6 +40,9 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <summary>Whether the data has the committed removal of its own member. No start with it forms a cluster again.</summary>
     public bool IsRemoved { get; init; }
 
+    /// <summary>What this data was restored from, as long as its log has no entry of a leader. Otherwise null, also if that is unknown.</summary>
+    public RestoreSource? RestoredFrom { get; init; }
+
     /// <summary>Entries that the running member has only in memory. A restart may lose them.</summary>
     public ulong UnsyncedEntries { get; init; }
 

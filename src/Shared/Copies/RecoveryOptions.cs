@@ -35,7 +35,7 @@ internal sealed class RecoveryOptions
         { Kind: CopyKind.Backup } => Restore(),
         { State.IsRemoved: true } => Rescue(),
         { KeptFolder: not null } => Force(),
-        _ => KeepLeader() ?? Resume() ?? Force(),
+        _ => KeepLeader() ?? Resume() ?? FinishRestore() ?? Force(),
     };
 
     private static KnownMember[] MembersOf(IEnumerable<Place> places) => [.. places.Select(place => place.Member)];
@@ -175,6 +175,32 @@ internal sealed class RecoveryOptions
             && !RecoveryRules.IsMemberOf(furthest, _kept)
             && read.All(place => place.Copy!.AppliedIndex < furthest.AppliedIndex);
         return countsRemoved ? ((_kept.State.Members.Count(member => !member.IsLearner) + 1) / 2) + 1 : Quorum;
+    }
+
+    /// <summary>Returns null unless the kept copy is an <see cref="UnfinishedRestore"/>.</summary>
+    private RecoveryOption? FinishRestore()
+    {
+        KnownMember[] missing = [.. UnfinishedRestore.FindMissing(_kept, _facts).Select(absent => absent.Member)];
+        if (missing.Length == 0)
+        {
+            return null;
+        }
+
+        // The IDs of the founders derive from their recorded URLs, so a restore must have exactly these.
+        KnownMember WithName(KnownMember row) => row with { Name = Array.Find(_places, place => IsPlaceOf(place, row))?.Member.Name ?? row.Name };
+        bool IsPlaceOf(Place place, KnownMember row) => place.Member.Id == row.Id || MemberNames.SharePeerUrl(place.Member, row);
+
+        KnownMember[] founders = [.. _kept.State.RecordedMembers.Select(WithName).OrderBy(row => row.Name, StringComparer.Ordinal)];
+        KnownMember[] restored = [.. founders.Where(row => missing.Any(member => member.Name == row.Name))];
+        IEnumerable<Place> stopped = _places.Where(place => place.Copy?.Kind == CopyKind.Directory && IsVoter(place));
+        RecoveryStep[] steps =
+        [
+            RecoverySteps.Stop(restored),
+            .. restored.Select(member => RecoverySteps.SetAsideByHand(member.Name)),
+            .. UnfinishedRestore.ListRestores(_kept.State.RestoredFrom!, restored, founders, _facts),
+            RecoverySteps.Start([.. MembersOf(stopped), .. restored]),
+        ];
+        return new RecoveryOption(_kept, Remedy.FinishRestore, steps) { LastResort = _kept.IsBlank ? null : Force() };
     }
 
     private RecoveryOption Force()

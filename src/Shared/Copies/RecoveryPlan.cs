@@ -70,6 +70,9 @@ public enum Remedy
 
     /// <summary>Its member was removed, and can only give a backup, which is then restored.</summary>
     Rescue,
+
+    /// <summary>It is a restore whose cluster has never had a leader. The members that the restore has left out get the same state.</summary>
+    FinishRestore,
 }
 
 /// <summary>The steps after which the cluster has the history of one copy.</summary>
@@ -83,6 +86,9 @@ public sealed record RecoveryOption(DataCopy Kept, Remedy Remedy, IReadOnlyList<
     /// Null if a quorum advertises its recorded URLs.
     /// </summary>
     public RecoveryOption? IfMoved { get; init; }
+
+    /// <summary>For <see cref="Remedy.FinishRestore"/>, the forced start that replaces the steps if the backup is gone.</summary>
+    public RecoveryOption? LastResort { get; init; }
 }
 
 /// <summary>A member that a data set records, and that was neither read nor asked.</summary>

@@ -20,7 +20,7 @@ public static class RecoveryRules
             Copies = [.. facts.Copies.Select(copy => WithAlarms(WithDoubtOfLeader(copy, facts.Copies), facts.Copies))],
             Faults = [.. facts.Faults.Where(fault => !IsRefuted(fault, facts.Copies))],
         };
-        CopyChoice comparison = CopyRules.Choose(facts.Copies);
+        CopyChoice comparison = CopyRules.Choose([.. facts.Copies.Where(copy => !UnfinishedRestore.IsRestored(copy, facts))]);
         RecoveryOption[] options = ListOptions(comparison, facts);
         if (options.Any(option => option is { Remedy: Remedy.Force, Kept.IsBlank: true }))
         {

@@ -12,6 +12,10 @@ public static partial class RecoverySteps
     public const string AskDoctor =
         $"Do not delete any data or remove any member yet. Run {Doctor}, which compares all data sets and prints a recovery plan.";
 
+    /// <summary>Precedes steps that change the members.</summary>
+    public const string NeedsQuorum =
+        $"These steps need a quorum. Without one, keep all data and run {Doctor}, which prints a recovery plan.";
+
     /// <summary>For a member that is not in one cluster with the others. doctor cannot find them from there.</summary>
     public const string CompareWithOthers = "The other members may have the data that you need. "
         + $"First run {Doctor} with the client URLs of all members in --endpoints, and follow the plan if it prints steps.";

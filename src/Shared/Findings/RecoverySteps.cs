@@ -250,6 +250,13 @@ public static partial class RecoverySteps
     public static IEnumerable<RecoveryStep> Replace(KnownMember member, IReadOnlyList<string> etcdctl, string label = KeptLabel) =>
         [Remove(member, etcdctl), Stop(member), SetAside(member, label), .. Add(member, etcdctl)];
 
+    /// <summary>The steps of <see cref="Replace"/> for a process that exits, and so does not know which members serve.</summary>
+    /// <inheritdoc cref="SetAside"/>
+    public static string ReplaceAfterExit(KnownMember member, string label = KeptLabel) =>
+        $"{NeedsQuorum} In the commands, replace CLIENT_URL with the client URL of a member that is serving, and NEW_ID with the ID that "
+        + "'member add' prints. With TLS or authentication, add --cacert and --user=root, and if required --cert and --key."
+        + Numbered(Replace(member, ["--endpoints=CLIENT_URL"], label));
+
     /// <summary>Brings empty members back into a cluster that no longer lists them.</summary>
     /// <param name="joins">Whether the members run with --join; null if unknown.</param>
     public static IEnumerable<RecoveryStep> Return(IReadOnlyList<KnownMember> members, bool? joins, IReadOnlyList<string> etcdctl)
@@ -330,6 +337,21 @@ public static partial class RecoverySteps
         const string Hint = "If the member uses a configuration file, pass --config-file FILE instead of the last four flags. "
             + "Otherwise add its --wal-dir, if it has one";
         return Restore($"{source} {Target}", members).Select(step => step.Kind == StepKind.Restore ? step with { Text = $"{step.Text}. {Hint}" } : step);
+    }
+
+    /// <summary>Restores a member that a restore of its cluster has left out.</summary>
+    /// <param name="source">The arguments that select the state, quoted for a shell.</param>
+    /// <param name="knowsLocation">False if <paramref name="source"/> has the placeholder LOCATION.</param>
+    public static RecoveryStep RestoreFounder(KnownMember member, IEnumerable<KnownMember> founders, string source, bool knowsLocation)
+    {
+        string cluster = string.Join(',', founders.SelectMany(founder => founder.PeerUrls.Select(url => $"{founder.Name}={url}")));
+        string target = CommandText.Of(
+            "--data-dir", "DIRECTORY", "--name", member.Name, "--initial-advertise-peer-urls", string.Join(',', member.PeerUrls),
+            "--initial-cluster", cluster);
+        string text = $"Restore {member.Name} on its machine. Replace DIRECTORY with its data directory, and add its --wal-dir, if it has one. "
+            + (knowsLocation ? "" : "Replace LOCATION with the backup location, and add the flags for its key and its S3 store. ")
+            + "If the first restore had --root-password-file or --initial-cluster-token, repeat them with the same password and token";
+        return new(StepKind.Restore, [member.Name], text, $"webetcd snapshot restore {source} {target}");
     }
 
     // Only the operator knows the files and the client addresses of the new machine.

@@ -57,6 +57,9 @@ internal sealed class PrintedSteps(DrillWorld world, DrillChecks checks, DrillSt
             case StepKind.CheckBackup when kept.Kind != CopyKind.Backup:
                 SavedKeys = tool.ReadKeys(s_rescue) ?? throw new InvalidOperationException("the saved backup fails its verification");
                 break;
+            case StepKind.Restore when step.Command.Contains("--bump-revision", StringComparison.Ordinal):
+                Restore(pods, _ => RestoreCall.Parse(step.Command["webetcd snapshot restore ".Length..].Split(" --data-dir ")[0]));
+                break;
             case StepKind.Restore when kept.Kind != CopyKind.Backup:
                 Restore(pods, pod => s_rescue with { MemberFlags = world.ClusterFlagsOf(pod, pods) });
                 break;

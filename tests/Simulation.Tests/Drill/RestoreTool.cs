@@ -1,3 +1,4 @@
+using System.Globalization;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
@@ -28,6 +29,8 @@ internal sealed record RestoreCall(RestoreRequest Request, string? File = null)
     {
         [var file] => new(new RestoreRequest(), file[(file.LastIndexOf('/') + 1)..]),
         [_, "--chain", var chain, "--at", var at] => new(new RestoreRequest(RestoreMoment.Parse(at, DateTimeOffset.UnixEpoch, TimeZoneInfo.Utc), chain)),
+        [.. var source, "--bump-revision", var bump] when Parse(string.Join(' ', source)) is var call =>
+            call with { Request = call.Request with { Bump = long.Parse(bump, CultureInfo.InvariantCulture) } },
         [.. var source, "--key-file", var keyFile] => Parse(string.Join(' ', source)) with { KeyFile = keyFile },
         _ => throw new InvalidOperationException($"unknown arguments of a restore: {arguments}"),
     };

@@ -30,8 +30,10 @@ internal sealed class SimulatedRoutes(SimulatedDoctor doctor, Pod? pod) : IMembe
             throw new HttpRequestException("connection refused");
         }
 
+        string empty = pod.Volume.ClusterId == 0 ? "true" : "false";
+        string url = HostAddresses.UrlOf(pod.HostName);
         return route == "findings"
-            ? Task.FromResult(JsonElement.Parse($$"""{"member":"{{pod.Name}}","empty":{{(pod.Volume.ClusterId == 0 ? "true" : "false")}}}"""))
+            ? Task.FromResult(JsonElement.Parse($$"""{"member":"{{pod.Name}}","empty":{{empty}},"peerUrls":["{{url}}"]}"""))
             : throw new HttpRequestException("it waits", inner: null, HttpStatusCode.ServiceUnavailable);
     }
 

@@ -18,6 +18,8 @@ public sealed class SlipDrillTests(ITestOutputHelper output)
     [InlineData(nameof(SlipEpisodes.LoseAllButRemoved), true, "remedies Rescue")]
     [InlineData(nameof(SlipEpisodes.LoseOneAfterRemoval), false, "remedies Force")]
     [InlineData(nameof(SlipEpisodes.LoseOneAfterRemoval), true, "remedies Force")]
+    [InlineData(nameof(SlipEpisodes.RestoreOnlyOne), true, "remedies FinishRestore")]
+    [InlineData(nameof(SlipEpisodes.LoseTwoAfterRestore), true, "remedies Force")]
     [Trait(Gate.Trait, Gate.Only)]
     public void The_printed_steps_serve_the_chosen_timeline_and_keep_the_others(string episode, bool joins, string expected)
     {
@@ -45,6 +47,11 @@ public sealed class SlipDrillTests(ITestOutputHelper output)
     public void A_plan_that_does_not_check_its_backup_is_found() =>
         Find(new WithoutSteps(StepKind.CheckBackup), nameof(SlipEpisodes.LoseAllButRemoved), "before it was compared or saved");
 
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public void A_plan_that_overlooks_the_leader_of_a_restored_cluster_is_found() => JoinSeeds.FindViolation(
+        [1], output, seed => Run(seed, nameof(SlipEpisodes.LoseTwoAfterRestore), joins: true, new OverlookedLeader()), "would outvote");
+
     private static DrillWorld Run(int seed, string episode, bool joins, DrillPlant plant)
     {
         var world = new DrillWorld(seed, plant) { RunsWithJoin = joins, ExpectsRejections = true };
@@ -64,7 +71,10 @@ public sealed class SlipDrillTests(ITestOutputHelper output)
 
         checks.ExpectsSeveralClusters = true;
         Func<Pod>[] kinds =
-            [episodes.StartOneAlone, episodes.RestoreOneAlone, episodes.RestoreEachAlone, episodes.LoseAllButRemoved, episodes.LoseOneAfterRemoval];
+        [
+            episodes.StartOneAlone, episodes.RestoreOneAlone, episodes.RestoreEachAlone, episodes.LoseAllButRemoved,
+            episodes.LoseOneAfterRemoval, episodes.RestoreOnlyOne, episodes.LoseTwoAfterRestore,
+        ];
         world.Trace.Add("begins an episode", 0, text: episode);
         Pod asked = kinds.Single(kind => kind.Method.Name == episode)();
         checks.AreWritesPaused = true;
@@ -87,6 +97,19 @@ public sealed class SlipDrillTests(ITestOutputHelper output)
     private sealed class UnknownRemoval : DrillPlant
     {
         public override MemberState StateOf(MemberState state) => state with { IsRemoved = false };
+    }
+
+    /// <summary>Planted bug: doctor takes each member for one that has just been restored.</summary>
+    private sealed class OverlookedLeader : DrillPlant
+    {
+        public override RecoveryPlan? PlanOf(RecoveryPlan? plan) =>
+            RecoveryRules.Plan(plan!.Facts with { Copies = [.. plan.Facts.Copies.Where(copy => copy.Kind != CopyKind.Backup).Select(AsFresh)] });
+
+        private static DataCopy AsFresh(DataCopy copy) => copy with
+        {
+            Summary = copy.Summary with { Term = 1 },
+            State = copy.State with { RestoredFrom = new RestoreSource("a.db", "", "", Revision: 1, StartRevision: 1) },
+        };
     }
 
     /// <summary>Planted bug: plans lack one kind of step.</summary>

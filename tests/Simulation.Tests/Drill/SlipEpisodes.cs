@@ -35,14 +35,57 @@ internal sealed class SlipEpisodes(DrillWorld world, DrillChecks checks, DrillSt
     /// <summary>The same, but one other member survives. It is killed so early that it may not have applied the removal.</summary>
     public Pod LoseOneAfterRemoval() => LoseAfterRemoval(survivors: 1);
 
-    private Pod RestoreAlone(Pod[] pods)
+    /// <summary>All disks are lost. Only one member is restored, and all start.</summary>
+    public Pod RestoreOnlyOne() => RestoreAfterLoss(count: 1)[0];
+
+    /// <summary>All members are restored, and accept writes that no backup has. Then two disks are lost.</summary>
+    public Pod LoseTwoAfterRestore()
+    {
+        Pod[] pods = RestoreAfterLoss(count: 3);
+        world.Bucket.Files.Clear();
+        AwaitWrites(pods[0]);
+        checks.AreWritesPaused = true;
+        steps.Wait(2);
+        steps.Terminate(pods);
+        steps.Empty(pods[1..]);
+        world.Bucket.Files.Clear();
+        steps.Start(pods);
+        return pods[0];
+    }
+
+    private Pod[] RestoreAfterLoss(int count)
+    {
+        AwaitBackup();
+        Pod[] pods = steps.Shuffled();
+        steps.Terminate(pods);
+        steps.Empty(pods);
+        RestoreCall call = tool.FindBest(checks.Owed).Call!;
+        foreach (Pod pod in pods[..count])
+        {
+            RestoredVolume restored = tool.Restore(pod, call)!;
+            world.Mount(pod, restored.Volume, keepsOld: false);
+            checks.ClusterId = restored.Volume.ClusterId;
+            checks.Choose(restored.Keys, restored.StartRevision);
+            call = restored.ForOthers;
+        }
+
+        steps.Start(pods);
+        return pods;
+    }
+
+    private RestoreCall AwaitBackup()
     {
         if (!steps.WaitUntil(() => tool.FindBest(checks.Owed).Call is not null, seconds: 90))
         {
             DrillChecks.Fail("no backup is saved");
         }
 
-        RestoreCall call = tool.FindBest(checks.Owed).Call! with { MemberFlags = [] };
+        return tool.FindBest(checks.Owed).Call!;
+    }
+
+    private Pod RestoreAlone(Pod[] pods)
+    {
+        RestoreCall call = AwaitBackup() with { MemberFlags = [] };
         steps.Terminate(pods);
         foreach (Pod pod in pods)
         {

@@ -29,6 +29,12 @@ internal sealed class SlipOperator(DrillWorld world, DrillChecks checks, DrillSt
             DrillChecks.Fail("the plan has no steps");
         }
 
+        bool HasServed(DataCopy copy) => world.Volumes.Any(volume => volume.ClusterId == copy.State.ClusterId && volume.HasAcknowledged);
+        if (plan.Options.Any(offer => offer.Remedy == Remedy.FinishRestore && HasServed(offer.Kept)))
+        {
+            DrillChecks.Fail("fresh restores would outvote a member that has served");
+        }
+
         // Other drills choose backups.
         RecoveryOption[] ofMembers = [.. plan.Options.Where(offer => offer.Kept.Kind != CopyKind.Backup).DefaultIfEmpty(plan.Options[0])];
         RecoveryOption option = world.Scheduler.OneOf(ofMembers);
@@ -48,7 +54,7 @@ internal sealed class SlipOperator(DrillWorld world, DrillChecks checks, DrillSt
     private Pod[] ChooseEndpoints(Pod asked)
     {
         Pod[] running = [.. world.Production.Where(pod => pod.Host.Process is not null)];
-        if (asked.Host.Life is not { } life)
+        if (asked.Host.Life is not { State.Membership.Members.Count: 1 } life)
         {
             return running;
         }

@@ -88,6 +88,7 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, KeyReadB
         (long)state.UnsyncedEntries,
         state.Damage,
         state.AdvertisedPeerUrls,
+        state.RestoredFrom is { } from ? new RestoreSourceBody(from.Backup, from.Chain, from.Moment, from.Revision, from.StartRevision) : null,
         state.Members.Select(member => new KnownMemberBody(
             member.Name, Hex(member.Id), member.IsLearner, member.Answers, Hex(member.DirectoryId), member.ClientUrls, member.PeerUrls, member.HasOtherData)));
 

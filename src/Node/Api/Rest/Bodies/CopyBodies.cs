@@ -27,7 +27,10 @@ internal sealed record MemberStateBody(
     long? UnsyncedEntries,
     string? Damage,
     IEnumerable<string>? AdvertisedPeerUrls,
+    RestoreSourceBody? RestoredFrom,
     IEnumerable<KnownMemberBody> Members);
+
+internal sealed record RestoreSourceBody(string Backup, string Chain, string Moment, long Revision, long StartRevision);
 
 internal sealed record KnownMemberBody(
     string Name, string Id, bool Learner, bool Answers, string DirectoryId, IEnumerable<string> ClientUrls, IEnumerable<string> PeerUrls, bool? OtherData);
