@@ -34,7 +34,7 @@ internal static class IndentedJson
                 writer.WriteStartObject();
                 foreach (JsonProperty field in value.EnumerateObject())
                 {
-                    writer.WritePropertyName(field.Name);
+                    JsonPieces.WriteName(writer, field.Name);
                     if (!TryWrite(writer, field.Value, neededBytes))
                     {
                         return false;
@@ -54,6 +54,9 @@ internal static class IndentedJson
                 }
 
                 writer.WriteEndArray();
+                break;
+            case JsonValueKind.String:
+                JsonPieces.WriteText(writer, value.GetString());
                 break;
             default:
                 value.WriteTo(writer);

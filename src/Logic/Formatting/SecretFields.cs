@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using WebEtcd.Logic.Values;
@@ -21,11 +22,11 @@ internal sealed class SecretFields
     /// <summary>Returns the JSON on one line, without its secrets; null if it has none.</summary>
     /// <param name="isKubernetes">Objects named "secret" or "serviceAccountToken" are references there, and contain no secrets.</param>
     /// <param name="isMaskedSecret">The JSON is a Kubernetes Secret whose data is masked already. It is always returned.</param>
-    public static byte[]? Hide(ReadOnlySpan<byte> key, JsonElement document, bool isKubernetes, bool isMaskedSecret)
+    public static byte[]? Hide(byte[] key, JsonElement document, bool isKubernetes, bool isMaskedSecret)
     {
         ArrayBufferWriter<byte> json = new();
         using Utf8JsonWriter copy = new(json, JsonText.OneLine);
-        SecretFields fields = new(key.ToArray(), copy);
+        SecretFields fields = new(key, copy);
         if (isMaskedSecret)
         {
             fields.CopyMaskedSecret(document, isKubernetes);
@@ -58,14 +59,14 @@ internal sealed class SecretFields
         _copy.WriteStartObject();
         foreach (JsonProperty field in secret.EnumerateObject())
         {
-            _copy.WritePropertyName(field.Name);
+            JsonPieces.WriteName(_copy, field.Name);
             if (field.NameEquals("metadata"u8))
             {
                 Copy(field.Value, isSecret: false, isKubernetes);
             }
             else
             {
-                field.Value.WriteTo(_copy);
+                _copy.WriteRawValue(JsonMarshal.GetRawUtf8Value(field.Value), skipInputValidation: true);
             }
         }
 
@@ -93,6 +94,9 @@ internal sealed class SecretFields
             case JsonValueKind.Number when isSecret:
                 WritePlaceholder(value.GetRawText());
                 break;
+            case JsonValueKind.String:
+                JsonPieces.WriteText(_copy, text);
+                break;
             default:
                 value.WriteTo(_copy);
                 break;
@@ -109,7 +113,7 @@ internal sealed class SecretFields
             // No name repeats, so the searches for other fields run at most twice in an object.
             string name = field.Name;
             ValueBudget.Step(name.Length);
-            _copy.WritePropertyName(name);
+            JsonPieces.WriteName(_copy, name);
             bool isDataOfSecret = name is "data" or "stringData" && TextOf(fields, "kind"u8) == "Secret";
             bool isSecret = isDataOfSecret
                 || isInherited

@@ -6,7 +6,6 @@ using System.Text.RegularExpressions;
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Logic.Values;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -18,6 +17,10 @@ namespace WebEtcd.Logic.Formatting;
 internal static partial class Secrets
 {
     private const int MaxNameLength = 64;
+    private const int HintPieceBytes = 16_000;
+
+    /// <summary>More than the longest hint.</summary>
+    private const int HintOverlapBytes = 64;
 
     // Words of a name are separated by other characters than letters, or by camel case.
     private const string WordStart = "((?<![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
@@ -95,9 +98,16 @@ internal static partial class Secrets
             return Whole(key, value);
         }
 
-        return IsUtf16(value) || HasHint(value)
-            ? Interpretation.Run(new Stored(key, value), HideParts, static (stored, _) => Whole(stored.Key, stored.Value))
-            : null;
+        if (!IsUtf16(value) && !HasHint(value))
+        {
+            return null;
+        }
+
+        // Each placeholder hashes the key, and a value can have thousands of them.
+        return Interpretation.Run(
+            (Key: HiddenValue.Digest(key).ToArray(), Value: value.ToArray()),
+            static stored => HideParts(stored.Key, stored.Value),
+            static (stored, _) => Whole(stored.Key, stored.Value));
     }
 
     /// <summary>Returns what a list may show of the first bytes of a value: a placeholder if they contain a secret.</summary>
@@ -171,10 +181,17 @@ internal static partial class Secrets
     public static bool IsSecretName(ReadOnlySpan<char> name, bool isFolder = false) =>
         SecretWord().IsMatch(name) && !EndsAsDescription().IsMatch(name) && !(isFolder && EndsAsProgram().IsMatch(name));
 
+    // In pieces, because the pool would keep a large buffer for each thread.
     private static bool HasHint(ReadOnlySpan<byte> value)
     {
-        char[] text = ArrayPool<char>.Shared.Rent(value.Length);
-        bool hasHint = text.AsSpan(0, Encoding.UTF8.GetChars(value, text)).ContainsAny(Hints);
+        char[] text = ArrayPool<char>.Shared.Rent(HintPieceBytes + HintOverlapBytes);
+        bool hasHint = false;
+        for (int start = 0; start < value.Length && !hasHint; start += HintPieceBytes)
+        {
+            ReadOnlySpan<byte> piece = value[start..Math.Min(start + HintPieceBytes + HintOverlapBytes, value.Length)];
+            hasHint = text.AsSpan(0, Encoding.UTF8.GetChars(piece, text)).ContainsAny(Hints);
+        }
+
         ArrayPool<char>.Shared.Return(text);
         return hasHint;
     }
@@ -196,36 +213,34 @@ internal static partial class Secrets
     private static bool IsUtf16(ReadOnlySpan<byte> value) =>
         value is [0xff, 0xfe, ..] or [0xfe, 0xff, ..] or [> 0, 0, > 0, 0, ..] or [0, > 0, 0, > 0, ..];
 
-    private static byte[]? HideParts(Stored stored)
+    private static byte[]? HideParts(byte[] key, byte[] value)
     {
-        // Each placeholder hashes the key, and a value can have thousands of them.
-        ReadOnlySpan<byte> key = HiddenValue.Digest(stored.Key);
         try
         {
-            return KubernetesEnvelope.IsEnvelope(stored.Value) ? HideInEnvelope(key, stored.Value) : HideInText(key, stored.Value);
+            return KubernetesEnvelope.IsEnvelope(value) ? HideInEnvelope(key, value) : HideInText(key, value);
         }
         catch (Exception error) when (error is InvalidDataException or InvalidProtocolBufferException)
         {
             // The value is damaged, so its secret fields cannot be found.
-            return Whole(key, stored.Value);
+            return Whole(key, value);
         }
     }
 
-    private static byte[]? HideInEnvelope(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    private static byte[]? HideInEnvelope(byte[] key, byte[] value)
     {
-        if (KubernetesEnvelope.Open(value.ToArray()) is not { } envelope)
+        if (KubernetesEnvelope.Open(value) is not { } envelope)
         {
             return Whole(key, value);
         }
 
         KubernetesObject stored = new(envelope);
-        byte[]? hidden = HideInObject(key, stored.Content, isKubernetes: true) ?? (stored.IsKnown ? null : JsonText.Of(stored.Content));
+        byte[]? hidden = HideInObject(key, stored.Content, isKubernetes: true) ?? (stored.IsKnown ? null : JsonPieces.Of(stored.Content));
         return hidden is null ? null : (envelope with { ContentType = KubernetesEnvelope.Json, Raw = hidden }).ToBytes();
     }
 
-    private static byte[]? HideInText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    private static byte[]? HideInText(byte[] key, byte[] value)
     {
-        using JsonDocument? document = value.TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? ValueTrees.Document(value.ToArray()) : null;
+        using JsonDocument? document = value.AsSpan().TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? ValueTrees.Document(value) : null;
         if (document is not { RootElement: var root })
         {
             ValueBudget.Step(value.Length);
@@ -241,7 +256,7 @@ internal static partial class Secrets
         return hidden is null ? null : Encoding.UTF8.GetBytes(JsonEscapes.Readable(Encoding.UTF8.GetString(hidden)));
     }
 
-    private static byte[]? HideInObject(ReadOnlySpan<byte> key, JsonObject content, bool isKubernetes)
+    private static byte[]? HideInObject(byte[] key, JsonObject content, bool isKubernetes)
     {
         bool isSecret = SecretMask.Apply(content, SecretDisplay.Compared);
         using JsonDocument document = KubernetesObject.ToDocument(content);
@@ -298,11 +313,4 @@ internal static partial class Secrets
     // The password of a URL without its end, or a manifest whose kind follows its data, as kubectl prints a Secret.
     [GeneratedRegex(@"://[^/\s:@]{0,256}:[^/\s@""]{1,256}$|apiVersion""?: ?""?v1""?,?\s{0,16}""?data""?:")]
     private static partial Regex CutSecret();
-
-    private readonly ref struct Stored(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
-    {
-        public ReadOnlySpan<byte> Key { get; } = key;
-
-        public ReadOnlySpan<byte> Value { get; } = value;
-    }
 }

@@ -25,9 +25,9 @@ internal static class Interpretation
         Run((work, fallback), static calls => calls.work(), static (calls, reason) => calls.fallback(reason));
 
     /// <summary>Runs the work within a budget. A nested call shares the budget of the outer one, and leaves the fallback to it.</summary>
+    /// <param name="work">It may be interrupted and repeated on another thread, so it must have no side effects.</param>
     /// <param name="fallback">Runs outside the budget, so its cost must be linear, or it must call this method again.</param>
     public static T Run<TState, T>(TState state, Func<TState, T> work, Func<TState, PlainReason, T> fallback)
-        where TState : allows ref struct
     {
         if (ValueBudget.IsOpen)
         {
@@ -39,6 +39,10 @@ internal static class Interpretation
         {
             using var budget = ValueBudget.Open(BudgetBytes);
             return work(state);
+        }
+        catch (TurnNeededException) when (!LargeTreeTurn.IsAwaited)
+        {
+            return BlockForTurn(state, work, fallback);
         }
         catch (OverBudgetException over)
         {
@@ -54,9 +58,9 @@ internal static class Interpretation
     }
 
     /// <summary>Runs code that interprets values, and awaits the turn for large trees instead of blocking for it.</summary>
-    /// <param name="work">It may be interrupted and repeated on another thread, so it must have no side effects.</param>
+    /// <param name="work">As in <see cref="Run{T}"/>, it must have no side effects.</param>
     public static ValueTask<T> RunAsync<T>(Func<T> work, CancellationToken cancellation) =>
-        LargeTreeTurn.TryWithout(work, cancellation, out T result) ? new(result) : new(LargeTreeTurn.RunInQueueAsync(work, cancellation));
+        LargeTreeTurn.TryWithout(work, cancellation, out T result) ? new(result) : new(LargeTreeTurn.RunAsync(work, cancellation));
 
     /// <summary>Like <see cref="RunAsync"/>, for several values. Callers wait without them, and read them again one after the other.</summary>
     public static async Task<T> ReadAndRunAsync<TValues, T>(Func<Task<TValues>> read, Func<TValues, T> work, CancellationToken cancellation)
@@ -66,12 +70,11 @@ internal static class Interpretation
             return result;
         }
 
-        // The read may itself hide secrets, or wait for memory, so it must not run in the queue.
         await OneReader.WaitAsync(cancellation);
         try
         {
             TValues values = await read();
-            return await LargeTreeTurn.RunInQueueAsync(() => work(values), cancellation);
+            return await LargeTreeTurn.RunAsync(() => work(values), cancellation);
         }
         finally
         {
@@ -85,12 +88,21 @@ internal static class Interpretation
         }
     }
 
-    /// <summary>For tests: until the result is disposed, unexpected exceptions reach the caller. The budget still applies.</summary>
+    /// <summary>
+    /// For tests: until the result is disposed, unexpected exceptions reach the caller. The budget still applies. Large work stays on the
+    /// caller's thread, so that a test can count its allocations.
+    /// </summary>
     public static IDisposable WithoutFallback() => Use(settings => settings with { Rethrows = true });
 
     /// <summary>For tests: until the result is disposed, the budget is that of a node with this limit and an empty store.</summary>
     public static IDisposable WithMemoryLimit(long limitBytes) =>
         Use(settings => settings with { Bytes = new MemoryBudget(Ceilings.HeapOf(limitBytes)).Largest(Ceilings.Value) });
+
+    // A page that renders cannot await. The pool replaces a thread that waits for a task, but not one that waits for a lock.
+    private static T BlockForTurn<TState, T>(TState state, Func<TState, T> work, Func<TState, PlainReason, T> fallback) =>
+        Settings.Value is { Rethrows: true }
+            ? LargeTreeTurn.RunHere(() => Run(state, work, fallback))
+            : LargeTreeTurn.RunAsync(() => Run(state, work, fallback), CancellationToken.None).GetAwaiter().GetResult();
 
     private static Restorer Use(Func<TestSettings, TestSettings> change)
     {

@@ -35,7 +35,6 @@ internal sealed class ValueBudget : IDisposable
     private long _steps;
     private long _nextCheck = StepsBetweenChecks;
     private long _treeBytes;
-    private bool _hasTurn;
 
     private ValueBudget(long bytes) => _bytes = bytes;
 
@@ -83,24 +82,16 @@ internal sealed class ValueBudget : IDisposable
     /// <summary>Takes the turn if this much memory needs it. It sets no limit, so it suits work whose result must be exact.</summary>
     public static void Hold(long bytes)
     {
-        if (bytes > SmallBytes && Current is { _hasTurn: false } budget)
+        if (bytes > SmallBytes)
         {
-            LargeTreeTurn.Take();
-            budget._hasTurn = true;
+            LargeTreeTurn.Require();
         }
     }
 
     /// <summary>Call it when a comparison continues with its next value, which may have a tree of the same size.</summary>
     public static void NextValue() => Current._treeBytes = 0;
 
-    public void Dispose()
-    {
-        s_current = null;
-        if (_hasTurn)
-        {
-            LargeTreeTurn.Release();
-        }
-    }
+    public void Dispose() => s_current = null;
 
     private static void Require(bool holds, PlainReason reason)
     {

@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
@@ -14,11 +15,11 @@ namespace WebEtcd.Logic.Values;
 /// </summary>
 internal static class ValueTrees
 {
-    /// <summary>A document has a table with 12 bytes for each token, which grows by doubling.</summary>
-    private const int DocumentBytesPerToken = 24;
+    /// <summary>A document has a table of its tokens. That grows by doubling, and the library keeps the smaller ones in a pool.</summary>
+    private const int TableBytesPerToken = 12;
 
     /// <summary>A node with its entry in its parent. A field has two tokens.</summary>
-    private const int NodeBytesPerToken = 80;
+    private const int NodeBytesPerToken = 56;
     private const int TomlBytesPerCharacter = 200;
 
     /// <summary>A Kubernetes object can embed thousands of values that are not JSON.</summary>
@@ -32,7 +33,7 @@ internal static class ValueTrees
     {
         try
         {
-            return Admit(json.Span, ValueBudget.MaxDepth, DocumentBytesPerToken) ? JsonDocument.Parse(json, WithUniqueNames) : null;
+            return Admit(json.Span, ValueBudget.MaxDepth, bytesPerNode: 0) ? JsonDocument.Parse(json, WithUniqueNames) : null;
         }
         catch (JsonException)
         {
@@ -42,7 +43,7 @@ internal static class ValueTrees
 
     /// <summary>Like <see cref="Document"/>, but names may repeat.</summary>
     public static JsonDocument? DocumentForLayout(ReadOnlyMemory<byte> json, int maxDepth) =>
-        Admit(json.Span, maxDepth, DocumentBytesPerToken) ? JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = maxDepth }) : null;
+        Admit(json.Span, maxDepth, bytesPerNode: 0) ? JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = maxDepth }) : null;
 
     /// <summary>Like <see cref="Document"/>, for a tree that can be changed. Returns false if the value is not JSON.</summary>
     /// <param name="level">The depth at which the value is embedded in another tree.</param>
@@ -91,7 +92,7 @@ internal static class ValueTrees
     private static InvalidDataException RepeatedName() => new("An object repeats a name.");
 
     /// <summary>Reads the whole value without a tree, and charges the tree to the budget. Returns false if it is not JSON.</summary>
-    private static bool Admit(ReadOnlySpan<byte> json, int maxDepth, int bytesPerToken)
+    private static bool Admit(ReadOnlySpan<byte> json, int maxDepth, int bytesPerNode)
     {
         Utf8JsonReader reader = new(json, new JsonReaderOptions { MaxDepth = int.MaxValue });
         long tokens = 0;
@@ -113,7 +114,8 @@ internal static class ValueTrees
 
         ValueBudget.Step(json.Length);
         ValueBudget.RequireDepth(depth, maxDepth);
-        ValueBudget.Build((tokens * bytesPerToken) + json.Length);
+        long tableBytes = (long)BitOperations.RoundUpToPowerOf2((ulong)tokens * TableBytesPerToken);
+        ValueBudget.Build((2 * tableBytes) + (tokens * bytesPerNode) + json.Length);
         return isUnicode ? true : throw new InvalidDataException("A string is not valid Unicode.");
     }
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Testing.Fakes;
 using static WebEtcd.Testing.Fakes.StoredObject;
 
@@ -31,6 +32,7 @@ public sealed class ValueDiffTests
     [InlineData("[[[[[[[[", ",", "]]]]]]]]")]
     public void Very_many_short_lines_or_entries_need_memory_in_proportion_to_their_bytes(string start, string separator, string end)
     {
+        using IDisposable onThisThread = Interpretation.WithoutFallback();
         ByteString Value(int digit) => ByteString.CopyFromUtf8(start + string.Join(separator, Enumerable.Repeat(digit, 700_000)) + end);
         (ByteString before, ByteString after) = (Value(1), Value(2));
 

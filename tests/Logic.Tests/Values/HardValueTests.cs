@@ -7,7 +7,6 @@ using WebEtcd.Logic.Repeats;
 using WebEtcd.Logic.Search;
 using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Memory;
-using WebEtcd.Testing;
 using WebEtcd.Testing.Fakes;
 
 namespace WebEtcd.Logic.Tests.Values;

@@ -86,6 +86,18 @@ public sealed class InterpretationTests : IDisposable
         Assert.Equal(isHidden, Secrets.Hide("a"u8, value) is { } hidden && HiddenValue.Is(hidden));
     }
 
+    [Fact]
+    public void Long_texts_are_searched_and_written_across_their_pieces()
+    {
+        foreach (int spaces in Enumerable.Range(15_970, 40))
+        {
+            Assert.NotNull(Secrets.Hide("a"u8, Encoding.UTF8.GetBytes(new string(' ', spaces) + "hooks.slack.com/services/a")));
+        }
+
+        string text = new string('a', 8191) + HardValues.Repeat("😀\\n", 9000);
+        Assert.Equal($"[\n  \"{text}\"\n]", ValueText.Of(Encoding.UTF8.GetBytes($"[\"{text}\"]"), ValueFormat.Json, 1 << 20).Shown);
+    }
+
     [Theory]
     [InlineData(256, null)]
     [InlineData(257, "Nested too deeply to lay out, shown as text.")]

@@ -12,9 +12,9 @@ public sealed class LargeTreeTurnTests : IDisposable
 {
     private static CancellationToken Running => TestContext.Current.CancellationToken;
 
-    private bool _hasTurn = true;
+    private readonly TaskCompletionSource<bool> _released = new();
 
-    public LargeTreeTurnTests() => LargeTreeTurn.Take();
+    public LargeTreeTurnTests() => _ = LargeTreeTurn.RunAsync(() => _released.Task.Result, CancellationToken.None);
 
     public void Dispose() => Release();
 
@@ -37,7 +37,7 @@ public sealed class LargeTreeTurnTests : IDisposable
         Assert.True(LargeTreeTurn.TryWithout(
             () => (ValueText.Suggest(resource), DraftCheck.Of(Encoding.UTF8.GetString(resource), ValueFormat.Json), Secrets.Hide("a"u8, text)),
             Running,
-            out var result));
+            out (ValueFormat, TextProblem?, byte[]?) result));
         Assert.Equal((ValueFormat.Kubernetes, null, null), result);
         Assert.False(LargeTreeTurn.TryWithout(() => KubernetesYaml.Of(resource), Running, out _));
         Assert.False(LargeTreeTurn.TryWithout(() => DraftCheck.Of(HardValues.Repeat("#\n", 20_000), ValueFormat.Toml), Running, out _));
@@ -47,16 +47,18 @@ public sealed class LargeTreeTurnTests : IDisposable
     public async Task Waiting_callers_can_give_up_and_the_next_one_goes_on()
     {
         using CancellationTokenSource impatient = new();
-        Task<string>[] waiting = [.. Enumerable.Range(0, 50).Select(_ => Interpretation.RunAsync(BuildLarge, impatient.Token).AsTask())];
+        int runs = 0;
+        Task<int>[] waiting = [.. Enumerable.Range(0, 50).Select(_ => LargeTreeTurn.RunAsync(() => ++runs, impatient.Token))];
         Task<string> patient = Interpretation.RunAsync(BuildLarge, Running).AsTask();
         await impatient.CancelAsync();
-        foreach (Task<string> caller in waiting)
+        foreach (Task<int> caller in waiting)
         {
             await Assert.ThrowsAnyAsync<OperationCanceledException>(caller.Soon);
         }
 
         Release();
         Assert.Equal("built", await patient.Soon());
+        Assert.Equal(0, runs);
     }
 
     [Fact]
@@ -97,12 +99,5 @@ public sealed class LargeTreeTurnTests : IDisposable
         },
         _ => "plain");
 
-    private void Release()
-    {
-        if (_hasTurn)
-        {
-            _hasTurn = false;
-            LargeTreeTurn.Release();
-        }
-    }
+    private void Release() => _released.TrySetResult(true);
 }

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using WebEtcd.Logic.Values;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Formatting.Kubernetes;
 
@@ -64,7 +63,7 @@ internal sealed class KubernetesObject
     /// <summary>Converts decoded content for the code that reads plain JSON. The caller drops the content.</summary>
     public static JsonDocument ToDocument(JsonObject content)
     {
-        byte[] json = JsonText.Of(content);
+        byte[] json = JsonPieces.Of(content);
         ValueBudget.NextValue();
         return ValueTrees.Document(json)!;
     }

@@ -43,7 +43,7 @@ internal static class SecretMask
         foreach ((string name, JsonNode? value) in values?.Where(entry => isHidden(entry.Key)).ToList() ?? [])
         {
             ValueBudget.Build(BytesPerMask);
-            string text = value is JsonObject or JsonArray ? value.ToJsonString() : value?.ToString() ?? "";
+            string text = value is JsonObject or JsonArray ? Encoding.UTF8.GetString(JsonPieces.Of(value)) : value?.ToString() ?? "";
             if (text.StartsWith(HiddenStart, StringComparison.Ordinal))
             {
                 continue;

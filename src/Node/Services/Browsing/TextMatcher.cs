@@ -20,6 +20,9 @@ internal sealed class TextMatcher : IDisposable
     private const double LeastCharactersPerSecond = 2_000_000;
     private const double SpareSeconds = 10;
 
+    // The runtime's pool keeps an array of each size for each thread, whatever the memory limit.
+    private const int MaxPooledCharacters = 64 * 1024;
+
     private readonly Stopwatch _work = new();
     private readonly SearchValues<string>? _searchValues;
     private readonly int _searchLength;
@@ -58,11 +61,7 @@ internal sealed class TextMatcher : IDisposable
         return false;
     }
 
-    public void Dispose()
-    {
-        ArrayPool<char>.Shared.Return(_chars);
-        _chars = [];
-    }
+    public void Dispose() => ReleaseChars();
 
     private (int Index, int Length)? Find(ReadOnlySpan<char> text, int from)
     {
@@ -83,13 +82,25 @@ internal sealed class TextMatcher : IDisposable
         return found;
     }
 
+    private void ReleaseChars()
+    {
+        if (_chars.Length <= MaxPooledCharacters)
+        {
+            ArrayPool<char>.Shared.Return(_chars);
+        }
+
+        _chars = [];
+    }
+
     private ReadOnlySpan<char> Decode(ReadOnlySpan<byte> bytes)
     {
         // Decoding yields at most one character for each byte.
         if (_chars.Length < bytes.Length)
         {
-            ArrayPool<char>.Shared.Return(_chars);
-            _chars = ArrayPool<char>.Shared.Rent(bytes.Length);
+            ReleaseChars();
+            _chars = bytes.Length <= MaxPooledCharacters
+                ? ArrayPool<char>.Shared.Rent(bytes.Length)
+                : GC.AllocateUninitializedArray<char>(bytes.Length + (bytes.Length / 4));
         }
 
         Utf8.ToUtf16(bytes, _chars, out _, out int written);

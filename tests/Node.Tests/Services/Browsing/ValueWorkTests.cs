@@ -30,7 +30,8 @@ public sealed class ValueWorkTests
         };
 
         using CancellationTokenSource callers = new();
-        LargeTreeTurn.Take();
+        TaskCompletionSource<bool> released = new();
+        _ = LargeTreeTurn.RunAsync(() => released.Task.Result, CancellationToken.None);
         try
         {
             Task[] searches = [.. Enumerable.Range(0, PoolThreads.Count).Select(_ => CountHitsAsync(node, costly, callers.Token))];
@@ -44,7 +45,7 @@ public sealed class ValueWorkTests
         }
         finally
         {
-            LargeTreeTurn.Release();
+            released.SetResult(true);
         }
     }
 
