@@ -5,17 +5,19 @@ using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Keys;
 
-/// <summary>The examples in docs/reference/rest-api.md and in the description of the API work unchanged.</summary>
+/// <summary>The examples in docs/reference/rest-api.md, in docs/recipes.md and in the description of the API work unchanged.</summary>
 public sealed class DocumentTests
 {
-    [Fact]
-    public async Task The_examples_of_the_page_about_the_REST_API_print_what_it_shows()
+    [Theory]
+    [InlineData("rest-api.md", 10)]
+    [InlineData("recipes.md", 5)]
+    public async Task The_examples_of_a_page_about_the_REST_API_print_what_it_shows(string page, int leastExamples)
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no such API");
-        string document = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "rest-api.md"));
+        string document = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, page));
         IReadOnlyList<DocumentExample> examples = DocumentExample.AllOf(document);
         Assert.Equal(Regex.Count(document, "^```sh$", RegexOptions.Multiline), examples.Count);
-        Assert.True(examples.Count >= 10, $"{examples.Count} examples were found");
+        Assert.True(examples.Count >= leastExamples, $"{examples.Count} examples were found");
         using TestDirectory directory = new();
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
         await using ServerNode other = await ServerNode.StartAsync(ServerProgram.Target(), directory["other"]);

@@ -5,7 +5,7 @@ using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Keys;
 
-/// <summary>The shell functions of docs/reference/rest-api.md, in situations that their examples do not show.</summary>
+/// <summary>The shell functions of docs/recipes.md, in situations that their examples do not show.</summary>
 public sealed class RecipeTests : ClusterTest
 {
     /// <summary>The command of the loop adds a line to "reloads". The loop's pauses are shortened.</summary>
@@ -157,7 +157,7 @@ public sealed class RecipeTests : ClusterTest
     /// <summary>Runs a script after the definition of a function of the page. Returns its output without line breaks.</summary>
     private static async Task<string> RunAsync(ClusterMember member, string function, string script)
     {
-        string page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "rest-api.md"));
+        string page = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "recipes.md"));
         string definition = Assert.Single(Regex.Matches(page, $@"^{function}\(\) \{{.*?^\}}\n", RegexOptions.Multiline | RegexOptions.Singleline)).Value;
         using TestDirectory directory = new();
         string printed = await new DocumentExample(definition + script, "").RunAsync(member.Process, directory.Root);

@@ -7,14 +7,14 @@ using WebEtcd.SystemTests.Keys;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
 
-/// <summary>The scripts of docs/reference/rest-api.md that follow a folder, as printed.</summary>
+/// <summary>The scripts of the manual that follow a folder, as printed.</summary>
 [Collection(BrowserCollection.Name)]
 public sealed class EventSourceTests(ChromiumFixture browser, KeysNode node) : IClassFixture<KeysNode>
 {
     [Fact]
     public async Task The_example_of_the_manual_comes_through_a_502_a_503_and_a_compaction()
     {
-        string example = await ReadExampleAsync(1);
+        string example = await ReadExampleAsync("rest-api.md");
         await PutAsync("a", "1");
         await PutAsync("b", "1");
         await using Window window = await browser.OpenAsync(new Uri(node.Server.Ports.ClientUrl));
@@ -82,7 +82,7 @@ public sealed class EventSourceTests(ChromiumFixture browser, KeysNode node) : I
         });
         await window.Page.EvaluateAsync($$"""
             () => {
-              {{await ReadExampleAsync(2)}}
+              {{await ReadExampleAsync("recipes.md")}}
               window.seen = []
               watch('/api/v1/watch/shop/?prefix&revision=1&timeout=1', '{{token.GetProperty("token")}}', change => seen.push(change.key))
                 .then(status => seen.push(status))
@@ -96,10 +96,10 @@ public sealed class EventSourceTests(ChromiumFixture browser, KeysNode node) : I
         await SeenAsync("shop/a shop/b 401");
     }
 
-    private static async Task<string> ReadExampleAsync(int number)
+    private static async Task<string> ReadExampleAsync(string page)
     {
-        string manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "rest-api.md"));
-        return manual.ReplaceLineEndings("\n").Split("```js\n")[number].Split("```")[0];
+        string manual = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, page));
+        return manual.ReplaceLineEndings("\n").Split("```js\n")[1].Split("```")[0];
     }
 
     private async Task<long> PutAsync(string name, string value) =>
