@@ -3,7 +3,7 @@
 "use strict";
 (() => {
   const prefix = "row:";
-  // The open field: its form, its cell, its key, the revision that it replaces, and the address of its page.
+  // The open field: its form, its cell, its key, the revision that it replaces, its first text, and the address of its page.
   let open = null;
   // The edits that the node has not answered, by their keys.
   const unanswered = new Map();
@@ -110,7 +110,7 @@
     cancel.addEventListener("click", () => close("Discard"));
     form.addEventListener("click", (event) => event.stopPropagation());
     form.addEventListener("submit", () => close(webetcdActions.isConnected() ? "Save" : "Keep"));
-    open = { form, cell, key, revision, address: location.href };
+    open = { form, field, cell, key, revision, firstText: field.value, address: location.href };
     cell.append(form);
     field.focus({ preventScroll: true });
     field.select();
@@ -123,7 +123,7 @@
       return;
     }
     if (open?.cell === cell) {
-      open.form.querySelector("input").focus();
+      open.field.focus();
     } else if (fits(cell)) {
       edit(cell);
     } else {
@@ -131,10 +131,23 @@
     }
   });
 
+  // An open field holds the list, so one without typed text closes when the user goes on. Switching windows raises neither event.
+  function closeIfForgotten(target) {
+    if (open && !open.form.contains(target) && open.field.value === open.firstText) {
+      close("Keep");
+    }
+  }
+
   // The field loses the focus when the node moves its row, and closes when the node removes the row.
   let hasFocus = false;
-  document.addEventListener("focusin", ({ target }) => { hasFocus = Boolean(open?.form.contains(target)); });
-  document.addEventListener("pointerdown", ({ target }) => { hasFocus &&= Boolean(open?.form.contains(target)); });
+  document.addEventListener("focusin", ({ target }) => {
+    hasFocus = Boolean(open?.form.contains(target));
+    closeIfForgotten(target);
+  });
+  document.addEventListener("pointerdown", ({ target }) => {
+    hasFocus &&= Boolean(open?.form.contains(target));
+    closeIfForgotten(target);
+  });
   new MutationObserver(() => {
     if (open && !open.form.isConnected) {
       const { address } = open;
@@ -144,7 +157,7 @@
         webetcdStrayTyping.ignore();
       }
     } else if (open && hasFocus && document.activeElement === document.body) {
-      open.form.querySelector("input").focus({ preventScroll: true });
+      open.field.focus({ preventScroll: true });
     }
   }).observe(document.documentElement, { subtree: true, childList: true });
 

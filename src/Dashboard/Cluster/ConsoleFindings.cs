@@ -20,7 +20,8 @@ internal static class ConsoleFindings
     {
         if (subject is not RunningSource source)
         {
-            return (ClusterHealth.Healthy, "Backup", "The state of a cluster at one moment.");
+            string time = subject is OpenedBackup { AsOf: null } ? " The backup does not show its time." : "";
+            return (ClusterHealth.Healthy, "Backup", $"The state of a cluster at one moment.{time}");
         }
 
         int answering = source.Members.Count(static member => member.Status is not null);

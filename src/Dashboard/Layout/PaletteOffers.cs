@@ -69,7 +69,11 @@ internal static class PaletteOffers
             yield return new(Actions, "Watch " + key, "everything under it, live", "watch", new ChangesAddress(key).Link);
         }
 
-        yield return new(Actions, "Grant a lease", "", "leases", PageLinks.With(PageLinks.Leases, ("new", "1"))) { SearchWords = "ttl new" };
+        if (rights.GrantsLeases)
+        {
+            yield return new(Actions, "Grant a lease", "", "leases", PageLinks.With(PageLinks.Leases, ("new", "1"))) { SearchWords = "ttl new" };
+        }
+
         if (rights.WritesKeys && key.Length == 0)
         {
             yield return new(Actions, "Import keys", "from a file", "folder", PageLinks.Import) { SearchWords = "upload json yaml env properties zip" };

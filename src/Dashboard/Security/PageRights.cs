@@ -16,6 +16,9 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
     /// <summary>Also used while the rights are unknown.</summary>
     public static readonly PageRights All = new(true, true, true);
 
+    /// <summary>Every user may grant leases, except in a read-only console.</summary>
+    public bool GrantsLeases { get; init; } = true;
+
     /// <summary>The permissions of a user without the role root that allow writes.</summary>
     public IReadOnlyList<Permission> Writable { get; init; } = [];
 

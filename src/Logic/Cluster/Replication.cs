@@ -15,6 +15,12 @@ public static class Replication
         : ProgressOf(leader, member) is { } progress ? leader!.Raft.LastIndex - Math.Min(progress.Match, leader.Raft.LastIndex)
         : null;
 
+    /// <summary>
+    /// Whether a member does not answer this node or the leader. Its lag is then unknown: a new leader
+    /// counts the whole log of such a member as missing.
+    /// </summary>
+    public static bool IsSilent(MemberView member, ProgressView? progress) => !member.Reachable || progress is { RecentlyActive: false };
+
     /// <summary>Entries of the leader that a member has neither acknowledged nor reported in its own view; null when unknown.</summary>
     public static ulong? EntriesMissing(MemberView? leader, MemberView member) =>
         leader is not null && EntriesBehind(leader, member) is { } unacknowledged

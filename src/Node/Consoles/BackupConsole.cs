@@ -73,9 +73,9 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
 
         // The file is read once for its hash, and once for its records.
         using var observed = new ObservedFile(file, readBytes => progress.Report(readBytes / ((hasHash ? 2.0 : 1.0) * file.Length)), cancellation);
-        await RestoreDirectory.FillAsync(
+        RestoreResult result = await RestoreDirectory.FillAsync(
             RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(found.Name, observed, request, target, cancellation));
-        return Describe(found.Address, file.Length, tables) with { IsHashVerified = hasHash };
+        return Describe(found.Address, file.Length, tables) with { IsHashVerified = hasHash, AsOf = TimeOf(result) };
 
         RestoredState Prepare(RestoredState state, long _)
         {
@@ -98,7 +98,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         RestoreResult result = await RestoreDirectory.FillAsync(
             RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(request, target, cancellation));
         await remarks.WriteLineAsync(RestoreText.DescribeState(result, request.At));
-        return opened!;
+        return opened! with { AsOf = TimeOf(result) };
 
         RestoredState Prepare(RestoredState state, long bytes)
         {
@@ -110,6 +110,8 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
             return state with { History = UntilCancelled(state.History, cancellation) };
         }
     }
+
+    private static DateTimeOffset? TimeOf(RestoreResult result) => result.TimeMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(result.TimeMs);
 
     private static IEnumerable<T> UntilCancelled<T>(IEnumerable<T> items, CancellationToken cancellation)
     {

@@ -15,6 +15,9 @@ public abstract record ConsoleSubject(string Name);
 /// <param name="Bytes">Size of the unpacked database.</param>
 public sealed record OpenedBackup(string Name, long Bytes) : ConsoleSubject(Name)
 {
+    /// <summary>When the cluster had this state; null if the backup does not show that.</summary>
+    public DateTimeOffset? AsOf { get; init; }
+
     /// <summary>Empty if the backup has none.</summary>
     public string ClusterVersion { get; init; } = "";
 

@@ -1,9 +1,13 @@
+using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Consoles;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Services;
 
@@ -42,6 +46,29 @@ public sealed class ConsoleFrameTests
         IEnumerable<PaletteItem> actions = PaletteOffers.OfActions("", PageRights.All)
             .Where(action => action.Link is not null && PaletteOffers.StaysOn(PageDirectory.Of(services), action));
         Assert.Equal(["New key", "Grant a lease", "Import keys", "Export keys"], actions.Select(action => action.Title));
+    }
+
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task The_palette_of_a_read_only_console_offers_no_lease(bool isReadOnly, bool isOffered)
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = isReadOnly });
+        context.Services.AddSingleton<IConsoleService>(new FixedConsole(Source));
+        IRenderedComponent<CommandPalette> palette = context.Render<CommandPalette>();
+        await palette.Find("[role=combobox]").InputAsync(new ChangeEventArgs { Value = "lease" });
+        Assert.Equal(isOffered, palette.Markup.Contains("Grant a lease", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true, "The state of a cluster as of 2030-01-31 14:00:05.000 UTC.")]
+    [InlineData(false, "The state of a cluster at one moment. The backup does not show its time.")]
+    public async Task The_overview_of_a_backup_names_its_time(bool hasTime, string sentence)
+    {
+        await using DashboardContext context = new();
+        DateTimeOffset? asOf = hasTime ? new DateTimeOffset(2030, 1, 31, 14, 0, 5, TimeSpan.Zero) : null;
+        context.Services.AddSingleton<IConsoleService>(new FixedConsole(new OpenedBackup("backup.db", 1) { AsOf = asOf }));
+        Assert.Equal(sentence, context.Open<ConsoleOverview>("/ui").Find(".page-head__lead").TextContent.Trim());
     }
 
     [Fact]

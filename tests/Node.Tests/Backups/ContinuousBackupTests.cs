@@ -97,8 +97,9 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         using var progress = new ConsoleProgress(TextWriter.Null, isTerminal: false);
         using var remarks = new StringWriter();
 
-        await BackupConsole.RestoreAsync(ConsoleOptions.Parse([Place], _ => null), directory, remarks, progress, Cancellation);
+        BackupConsole console = await BackupConsole.RestoreAsync(ConsoleOptions.Parse([Place], _ => null), directory, remarks, progress, Cancellation);
 
+        Assert.NotNull(Assert.IsType<OpenedBackup>(console.Current).AsOf);
         Assert.Contains("add --at latest", remarks.ToString(), StringComparison.Ordinal);
         Assert.Contains("changes are not included", await RunAsync(0, "download", Place, PathOf("copy.db")), StringComparison.Ordinal);
         Assert.Contains("changes are not included", await RunAsync(0, "status", Place), StringComparison.Ordinal);
@@ -118,6 +119,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         BackupConsole console = await BackupConsole.RestoreAsync(options, directory, TextWriter.Null, progress, Cancellation);
 
         Assert.StartsWith($"{Place}, revision {TextOf(wanted)} of chain", console.Current.Name, StringComparison.Ordinal);
+        Assert.NotNull(Assert.IsType<OpenedBackup>(console.Current).AsOf);
         Assert.NotEmpty(Directory.GetFileSystemEntries(directory.DataDirectory));
     }
 

@@ -95,7 +95,14 @@ internal sealed class LeadershipIncidents
             && !(before?.Until > outage.Until));
         if (start is not null && (loss is null || loss.Until <= after.From))
         {
-            return new Incident(after.From, IncidentWeight.Plain, Tell(start)) { Note = election.Members.Count > 1 ? $"{leader} became leader" : "" };
+            // The downtime of a single member is its time without a leader.
+            (IncidentWeight startWeight, string note) = election switch
+            {
+                { Members.Count: <= 1 } => (IncidentWeight.Plain, ""),
+                { Gap: { } outage } => (IncidentWeight.Warn, $"no leader for {Units.Span(outage)} · {leader} became leader"),
+                _ => (IncidentWeight.Plain, $"{leader} became leader"),
+            };
+            return new Incident(after.From, startWeight, Tell(start)) { Note = note };
         }
 
         string text = before is null ? $"{leader} became leader"

@@ -49,6 +49,9 @@ public sealed record LogLane(MemberView Member, ProgressView? Progress, ulong? B
 
     public bool IsLeader => Member.Raft.Role == "leader";
 
+    /// <inheritdoc cref="Replication.IsSilent"/>
+    public bool IsSilent => Replication.IsSilent(Member, Progress);
+
     /// <summary>Describes the bar of the member.</summary>
     public string Sentence
     {
@@ -67,6 +70,7 @@ public sealed record LogLane(MemberView Member, ProgressView? Progress, ulong? B
             {
                 (true, _) => "leader",
                 (_, null) => "no leader known",
+                _ when IsSilent => "no answer",
                 (_, 0) => "caught up",
                 _ when Missing is > 0 and { } missing => $"{Units.Plural((long)missing, "entry", "entries")} behind the leader",
                 (_, { } behind) => $"{Units.Plural((long)behind, "entry", "entries")} not confirmed yet",

@@ -56,11 +56,11 @@ public static class WalText
     public static string EntriesSince(WalLane lane) =>
         Units.Plural((long)lane.EntriesSinceSnapshot, "entry", "entries") + (lane.SnapshotIndex == 0 ? "" : " since");
 
-    /// <summary>How far a lost or cut-off member is behind, because its bar may lie outside the axis. For others, when the next snapshot comes.</summary>
+    /// <summary>That a lost member is behind, and how far a cut-off one is, because its bar may lie outside the axis. For others, when the next snapshot comes.</summary>
     public static string Outlook(WalLane lane) => lane switch
     {
-        { Member: { Reachable: false } or { Raft.LeaderId: 0 }, Behind: > 0 and { } behind } =>
-            $"{Units.Plural((long)behind, "entry", "entries")} behind the leader",
+        { Member.Reachable: false, Behind: > 0 } => "behind the leader",
+        { Member.Raft.LeaderId: 0, Behind: > 0 and { } behind } => $"{Units.Plural((long)behind, "entry", "entries")} behind the leader",
         { Member.Reachable: true, Wal: { TakingIndex: null } wal } => NextSnapshot(wal, lane.Now),
         _ => "",
     };

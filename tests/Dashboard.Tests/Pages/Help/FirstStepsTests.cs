@@ -34,6 +34,20 @@ public sealed class FirstStepsTests
     }
 
     [Fact]
+    public async Task The_card_stays_on_top_when_its_own_button_has_written_the_first_keys()
+    {
+        await using DashboardContext context = new();
+        void SetKeyCount(long keys) =>
+            context.Observer.Publish(context.Observer.Current.With(1, member => member with { Store = member.Store with { KeyCount = keys } }));
+        SetKeyCount(0);
+        IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
+        await page.Find(".first-steps button.button:not([data-copy])").ClickAsync();
+        SetKeyCount(SampleKeys.Count);
+        page.WaitForAssertion(() => Assert.Contains("Browse", page.Find(".first-steps").TextContent, StringComparison.Ordinal));
+        Assert.Equal("First steps", page.Find("h2").TextContent);
+    }
+
+    [Fact]
     public async Task The_samples_of_earlier_releases_can_be_removed()
     {
         await using DashboardContext context = new();

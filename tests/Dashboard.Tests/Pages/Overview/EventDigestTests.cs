@@ -59,6 +59,30 @@ public sealed class EventDigestTests
     }
 
     [Fact]
+    public void An_election_after_a_start_is_a_warning_if_it_ends_a_time_without_a_leader()
+    {
+        ElectionScript script = new ElectionScript().Founding()
+            .At(50_000).Misses(2, 3).At(60_000).TimesOut(2, 2, 1, 1200, 1, 3).At(60_500).Misses(2, 1)
+            .At(78_000).Started(3).Finds(2, 3)
+            .At(79_000).Campaigns(2, 2, asked: [1, 3]).Grants(3, 2, 2).Hears(2, 3, 2).Leads(2, 2).Follows(3, 2, 2);
+        Incident[] elections = [.. EventDigest.Important(Led(script.Events, leader: 2, unreachable: 1), Views.Start.AddHours(1))
+            .Where(incident => incident.IsElection)];
+        Assert.Equal([IncidentWeight.Warn, IncidentWeight.Plain], elections.Select(incident => incident.Weight));
+        Assert.StartsWith("infra2 was down", elections[0].Text, StringComparison.Ordinal);
+        Assert.Equal("no leader for 20 s · infra1 became leader", elections[0].Note);
+    }
+
+    [Fact]
+    public void The_restart_of_a_single_member_is_no_warning()
+    {
+        ElectionScript script = new ElectionScript().Started(1).Campaigns(1, 1).Leads(1, 1)
+            .At(60_000).Stopping(1).At(80_000).Started(1).At(80_100).Campaigns(1, 2).Leads(1, 2);
+        ClusterView view = Views.Cluster(1) with { RecentEvents = [.. script.Events] };
+        Incident restart = EventDigest.Important(view, Views.Start.AddHours(1))[0];
+        Assert.Equal(("infra0 was down for 20 s", "", IncidentWeight.Plain), (restart.Text, restart.Note, restart.Weight));
+    }
+
+    [Fact]
     public void A_cut_that_isolates_the_serving_node_is_one_line()
     {
         ElectionScript script = new ElectionScript().Founding()

@@ -64,13 +64,15 @@ public sealed class WalPictureTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(0UL, "204 entries behind the leader")]
-    [InlineData(1200UL, "4 entries behind the leader")]
-    public void A_lost_member_is_behind_by_what_neither_it_nor_the_leader_has_reported(ulong match, string expected)
+    [InlineData(true, 0UL, "204 entries behind the leader")]
+    [InlineData(true, 1200UL, "4 entries behind the leader")]
+    [InlineData(false, 1200UL, "behind the leader")]
+    [InlineData(false, 1204UL, "")]
+    public void A_cut_off_member_is_behind_by_what_nobody_has_reported_and_a_lost_one_has_no_figure(bool answers, ulong match, string expected)
     {
         ClusterView view = Views.Cluster(3)
             .With(1, member => member with { Raft = member.Raft with { Progress = [new ProgressView { MemberId = 3, Match = match }] } })
-            .With(3, member => member with { Reachable = false, Raft = member.Raft with { LastIndex = 1000 } });
+            .With(3, member => member with { Reachable = answers, Raft = member.Raft with { LastIndex = 1000, LeaderId = 0 } });
         Assert.Equal(expected, WalText.Outlook(WalPicture.Of(view, Views.Start).Lanes[2]));
     }
 

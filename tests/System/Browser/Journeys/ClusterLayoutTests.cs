@@ -68,6 +68,45 @@ public sealed class ClusterLayoutTests(ChromiumFixture chromium)
         Assert.Equal(await list.Locator("li").CountAsync(), await list.EvaluateAsync<int>(WholeRows));
     }
 
+    [Theory]
+    [InlineData("/ui")]
+    [InlineData("/ui/cluster")]
+    public async Task No_round_trip_covers_the_caption_of_a_member(string path)
+    {
+        const string Covered = """
+            () => [...document.querySelectorAll(".topology--live .link__label")].filter(label => label.textContent).flatMap(label => {
+              const a = label.getBoundingClientRect();
+              return [...document.querySelectorAll(".topology--live .node__caption > *")].filter(line => {
+                const b = line.getBoundingClientRect();
+                return a.left < b.right && b.left < a.right && a.top + 2 < b.bottom && b.top < a.bottom - 2;
+              }).map(line => `${label.textContent} covers ${line.textContent}`);
+            })
+            """;
+        await using DemoNode node = await DemoNode.StartAsync(members: 5);
+        await using Window window = await chromium.OpenAsync(node.Address, 1920, 1000);
+        ClusterView view = node.Observer.Current;
+        foreach (MemberView leader in view.Members)
+        {
+            // The members change seats, so that the leader has each one in turn.
+            ulong Seat(ulong id) => ((id + leader.MemberId) % 5) + 1;
+            MemberView[] members = [.. view.Members.Select(member => member with
+            {
+                MemberId = Seat(member.MemberId),
+                Name = $"prod-etcd-euw1-{Seat(member.MemberId)}",
+                Links = [.. member.Links.Select(link => link with { MemberId = Seat(link.MemberId) })],
+                Raft = member.Raft with
+                {
+                    LeaderId = Seat(member.Raft.LeaderId),
+                    Progress = [.. member.Raft.Progress.Select(progress => progress with { MemberId = Seat(progress.MemberId) })],
+                },
+            }).OrderBy(member => member.MemberId)];
+            node.Observer.Publish(view with { Members = members });
+            await window.GoAsync(path);
+            await Expect(window.Page.Locator(".topology--live .link__label", new() { HasText = "s" })).ToHaveCountAsync(4);
+            Assert.Empty(await window.Page.EvaluateAsync<string[]>(Covered));
+        }
+    }
+
     [Fact]
     public async Task The_snapshot_lesson_has_separate_axis_labels_and_equal_segments()
     {

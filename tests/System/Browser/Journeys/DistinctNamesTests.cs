@@ -110,6 +110,24 @@ public sealed class DistinctNamesTests(ChromiumFixture chromium)
         await Expect(page.Locator(".keys__tree")).ToBeVisibleAsync();
     }
 
+    [Theory]
+    [InlineData("-size", ".keytable__size", ".keytable__when")]
+    [InlineData("-modified", ".keytable__when", ".keytable__size")]
+    public async Task The_column_that_sorts_the_list_is_shown_in_every_window(string order, string shown, string other)
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("a", "1");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.ShowAsync($"/ui/keys?sort={order}");
+        foreach ((int width, int height) in Windows)
+        {
+            await window.Page.SetViewportSizeAsync(width, height);
+            await Expect(window.Page.Locator($"td{shown}")).ToBeInViewportAsync(new() { Ratio = 0.99f });
+        }
+
+        await Expect(window.Page.Locator($"td{other}")).ToBeHiddenAsync();
+    }
+
     [Fact]
     public async Task A_name_that_is_too_long_loses_only_its_end()
     {

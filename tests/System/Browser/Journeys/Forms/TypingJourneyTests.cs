@@ -54,6 +54,35 @@ public sealed class TypingJourneyTests(ChromiumFixture chromium)
         Assert.Equal("https://pay.example.com/v2", await cut.StoredAsync("url"));
     }
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_field_that_the_user_has_left_holds_the_list_only_with_typed_text(bool hasTyped, bool leavesByFocus)
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("url", "old");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        IPage page = window.Page;
+        await window.ShowAsync("/ui/keys");
+        await page.Locator("[data-key=url] [data-revision]").ClickAsync();
+        await page.Keyboard.TypeAsync(hasTyped ? "new" : "");
+
+        // Switching windows raises these events, and the field stays the active element.
+        ILocator field = page.Locator(".rowedit__input");
+        foreach (string type in new[] { "blur", "focusout", "focus", "focusin" })
+        {
+            await field.DispatchEventAsync(type);
+        }
+
+        await Expect(field).ToBeFocusedAsync();
+        await (leavesByFocus ? page.Locator("#keys-search").FocusAsync() : page.Locator(".serving__word").DispatchEventAsync("pointerdown"));
+        await page.Mouse.MoveAsync(0, 0);
+        await Expect(field).ToHaveCountAsync(hasTyped ? 1 : 0);
+        await node.PutAsync("later", "1");
+        await Expect(page.Locator(".keys__foot")).ToContainTextAsync(hasTyped ? "Paused while you edit a value." : "2 keys");
+    }
+
     [Fact]
     public async Task The_rest_of_a_text_whose_row_has_vanished_is_no_shortcut()
     {
