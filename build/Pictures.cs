@@ -38,7 +38,7 @@ async Task RunAsync()
 {
     using Cluster cluster = new(program);
     await cluster.StartAsync();
-    await Content.WriteAsync(cluster);
+    await Content.WriteChangesAsync(cluster);
     await cluster.WatchAsync("checkout", "/config/checkout/", nodes: 3);
     await cluster.WatchAsync("gateway", "/config/", nodes: 2);
     using CancellationTokenSource stop = new();
@@ -52,8 +52,11 @@ async Task RunAsync()
     });
     Console.WriteLine("Writing for a minute, so that the charts have something to show.");
     await Task.Delay(TimeSpan.FromMinutes(1));
-    await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
     await TakeAsync(browser, cluster, "overview", "ui");
+
+    // These keys would take the rows of the heartbeats on the Overview.
+    await Content.WriteOthersAsync(cluster);
+    await TakeAsync(browser, cluster, "keys", "ui/keys?prefix=/config/checkout/&key=/config/checkout/limits.json");
     await TakeAsync(browser, cluster, "wal", "ui/storage");
     await TakeAsync(browser, cluster, "trace", await cluster.FindFollowerAsync() + "ui/trace", height: 1400, TracePutAsync);
     await cluster.KillLeaderAsync();
@@ -281,41 +284,31 @@ internal static class Content
 {
     private static readonly (string User, string Key, string Value)[] Changes =
     [
-        ("deploy", "/config/checkout/currency", "EUR"),
         ("deploy", "/config/checkout/limits.json", """{"cart":50,"perMinute":600,"payment":{"timeout":"8s","retries":2}}"""),
-        ("deploy", "/config/checkout/payment.yaml", "provider: stripe\nmethods:\n  - card\n  - invoice\n"),
-        ("deploy", "/config/checkout/replicas", "4"),
         ("deploy", "/config/search/index", "products-v7"),
-        ("deploy", "/config/search/synonyms", "sofa, couch, settee"),
-        ("deploy", "/config/mail/sender", "shop@example.com"),
-        ("deploy", "/features/gift-cards", "on"),
         ("deploy", "/features/new-checkout", "10 %"),
-        ("ann", "/config/checkout/limits.json", """{"cart":50,"perMinute":900,"payment":{"timeout":"8s","retries":2}}"""),
+        ("ann", "/config/checkout/limits.json", """{"cart":80,"perMinute":600,"payment":{"timeout":"5s","retries":3}}"""),
         ("ben", "/config/search/index", "products-v8"),
         ("ben", "/features/new-checkout", "25 %"),
         ("ann", "/config/checkout/limits.json", """{"cart":80,"perMinute":900,"payment":{"timeout":"5s","retries":3}}"""),
+    ];
+
+    private static readonly (string User, string Key, string Value)[] Others =
+    [
+        ("deploy", "/config/checkout/currency", "EUR"),
+        ("deploy", "/config/checkout/payment.yaml", "provider: stripe\nmethods:\n  - card\n  - invoice\n"),
+        ("deploy", "/config/checkout/replicas", "4"),
+        ("deploy", "/config/search/synonyms", "sofa, couch, settee"),
+        ("deploy", "/config/mail/sender", "shop@example.com"),
+        ("deploy", "/features/gift-cards", "on"),
         ("ben", "/config/checkout/replicas", "6"),
     ];
 
-    public static async Task WriteAsync(Cluster cluster)
-    {
-        foreach (IGrouping<string, string> service in new[] { "web", "web", "web", "search", "search", "mail" }.GroupBy(name => name))
-        {
-            using HttpClient http = await cluster.SignInAsync("deploy");
-            for (int i = 1; i <= service.Count(); i++)
-            {
-                await PutAsync(http, $"/services/{service.Key}/{service.Key}-{i}", $"10.0.{service.Key.Length}.{i}:8080");
-            }
-        }
+    public static Task WriteChangesAsync(Cluster cluster) => WriteAsync(cluster, Changes);
 
-        foreach ((string user, string key, string value) in Changes)
-        {
-            using HttpClient http = await cluster.SignInAsync(user);
-            await PutAsync(http, key, value);
-        }
-    }
+    public static Task WriteOthersAsync(Cluster cluster) => WriteAsync(cluster, Others);
 
-    /// <summary>Writes and reads until it is cancelled, with a slow wave, as a day's traffic has.</summary>
+    /// <summary>Writes heartbeats and reads until it is cancelled, with a slow wave, as a day's traffic has.</summary>
     public static async Task KeepBusyAsync(Cluster cluster, CancellationToken stopping)
     {
         HttpClient http = await cluster.SignInAsync("deploy");
@@ -323,7 +316,10 @@ internal static class Content
         {
             try
             {
-                await PutAsync(http, $"/sessions/{i % 200:d3}", $"cart {i % 7}");
+                (string key, string value) = i % 3 == 0
+                    ? ($"/services/web/web-{i / 3 % 40}", $$"""{"address":"10.0.3.{{i / 3 % 40}}:8080","sessions":{{100 + (i % 83)}}}""")
+                    : ($"/services/orders-db/members/pg-{i / 2 % 3}", $$"""{"state":"running","xlog_location":{{54_490_178 + (1433 * i)}}}""");
+                await PutAsync(http, key, value);
                 await http.GetStringAsync("api/v1/keys?key=/config/checkout/limits.json", stopping);
                 await Task.Delay((int)(30 + (20 * Math.Sin(i / 60.0))), stopping);
             }
@@ -341,6 +337,15 @@ internal static class Content
         }
 
         http.Dispose();
+    }
+
+    private static async Task WriteAsync(Cluster cluster, (string User, string Key, string Value)[] changes)
+    {
+        foreach ((string user, string key, string value) in changes)
+        {
+            using HttpClient http = await cluster.SignInAsync(user);
+            await PutAsync(http, key, value);
+        }
     }
 
     private static async Task PutAsync(HttpClient http, string key, string value) =>

@@ -12,6 +12,9 @@ public sealed record ChangesAddress(string Prefix = "")
     /// <summary>The word for creates and updates together.</summary>
     public const string Put = "put";
 
+    /// <summary>The value of the filter for busy keys.</summary>
+    public const string Hide = "hide";
+
     /// <summary>Only changes of this key, or with <see cref="End"/> the first key of a range, in the format of <see cref="KeyText"/>; empty for all.</summary>
     public string Key { get; init; } = "";
 
@@ -38,6 +41,9 @@ public sealed record ChangesAddress(string Prefix = "")
 
     /// <summary>A word of <see cref="ChangeWords.OfKinds"/>, or <see cref="Put"/>; empty for all kinds.</summary>
     public string Kind { get; init; } = "";
+
+    /// <summary>Leaves out the keys that are written all the time, such as heartbeats.</summary>
+    public bool HidesBusyKeys { get; init; }
 
     /// <summary>The format in which rows show the new and the previous value; null if they show only the first difference.</summary>
     public ValueFormat? Format { get; init; }
@@ -125,6 +131,7 @@ public sealed record ChangesAddress(string Prefix = "")
             ToRevision = RevisionOf(Until) ?? 0,
             Kind = ChangeWords.KindOf(Kind),
             ExcludesDeletes = Kind == Put,
+            ExcludesBusyKeys = HidesBusyKeys,
             Before = Before,
         };
     }
@@ -169,6 +176,7 @@ public sealed record ChangesAddress(string Prefix = "")
         Note = query.Text("note", Note),
         Source = query.Value("way", Source, ChangeWords.WayOf, source => source is { } known ? ChangeWords.Of(known) : null),
         Kind = query.Value("kind", Kind, KindOf, kind => kind),
+        HidesBusyKeys = query.Value("busy", HidesBusyKeys, text => text == Hide, hides => hides ? Hide : null),
         Format = query.Choice("as", Format),
         Run = query.Value("run", Run, RunMark.TryParse, run => run?.ToString()),
         Before = query.Value("at", Before, ParsePlace, FormatPlace),

@@ -35,8 +35,14 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
     private const int ContextCharacters = 20;
     private const string EmptyLine = "(empty line)";
 
+    /// <summary>Two texts that together are longer than this lose the words with which both begin.</summary>
+    private const int MaxShortCharacters = 40;
+
     /// <summary>Why the values are compared as they are stored; null if they are laid out.</summary>
     public string? PlainNote { get; init; }
+
+    /// <summary>The field whose values <see cref="Before"/> and <see cref="After"/> are; null if they are whole lines.</summary>
+    public string? Field { get; private init; }
 
     /// <summary>Whether the end of a line is left out.</summary>
     internal bool IsCut => Before?.EndsWith('…') == true || After?.EndsWith('…') == true;
@@ -47,6 +53,33 @@ public sealed partial record DiffBrief(string? Before, string? After, bool HasMo
     internal static DiffBrief? Of(ByteString? before, ByteString? after) => Equals(before, after)
         ? null
         : Comparison.Run(before, after, () => ComparedTexts.ForBrief(before, after), texts => Of(before, after, texts), OfNote);
+
+    /// <summary>For a row of one line: names a changed field once, and begins long texts at the word that differs.</summary>
+    internal DiffBrief Shorten()
+    {
+        if (Before is not { } before || After is not { } after)
+        {
+            return this;
+        }
+
+        string name = FieldName().Match(before).Value;
+        bool hasField = name.Length > 0 && after.StartsWith(name, StringComparison.Ordinal);
+        (before, after) = hasField ? (before[name.Length..], after[name.Length..]) : (before, after);
+        int start = before.Length + after.Length > MaxShortCharacters ? before.AsSpan().CommonPrefixLength(after) : 0;
+        while (start > 0 && (char.IsLetterOrDigit(before[start - 1]) || char.IsSurrogate(before[start - 1])))
+        {
+            start--;
+        }
+
+        // A text that is the beginning of the other one would become empty.
+        bool isCut = start > 1 && start < Math.Min(before.Length, after.Length);
+        return this with
+        {
+            Field = hasField ? name.TrimEnd(' ', ':', '=').Trim('"') : null,
+            Before = isCut ? $"…{before[start..]}" : before,
+            After = isCut ? $"…{after[start..]}" : after,
+        };
+    }
 
     internal static DiffBrief OfNote(string note) => new(null, note, HasMore: false);
 

@@ -63,6 +63,12 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
     /// <summary>Only changes that create or update a key.</summary>
     public bool ExcludesDeletes { get; init; }
 
+    /// <summary>Leaves out all changes of keys that are <see cref="RecordedChange.IsBusy">busy</see> now.</summary>
+    public bool ExcludesBusyKeys { get; init; }
+
+    /// <summary>Only the changes of each key's newest revision. The other filters apply to those.</summary>
+    public bool OnlyNewestOfKeys { get; init; }
+
     /// <summary><see cref="ChangeListPage.Next"/> of the previous page; null for the newest changes.</summary>
     public ChangePlace? Before { get; init; }
 
@@ -71,6 +77,9 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
 
     /// <summary>Whether to set <see cref="RecordedChange.IsAlone"/>, which may take one more read for each update.</summary>
     public bool DetectsTransactions { get; init; }
+
+    /// <summary>Whether to set <see cref="RecordedChange.IsBusy"/>, which takes a search among the times of the revisions.</summary>
+    public bool DetectsBusyKeys { get; init; }
 }
 
 /// <summary>A page of changes.</summary>
@@ -117,6 +126,9 @@ public sealed record RecordedChange(ReadOnlyMemory<byte> Key, ChangePlace Place,
 {
     /// <summary>Whether this is known to be an update whose transaction has changed no other key, listed or not.</summary>
     public bool IsAlone { get; init; }
+
+    /// <summary>Whether the key is busy now, as a heartbeat is: it exists, and has changed five times in the store's last minute.</summary>
+    public bool IsBusy { get; init; }
 }
 
 /// <summary>The revision that was current at a time. The result is certain if <paramref name="Revision"/> equals <paramref name="Last"/>.</summary>

@@ -37,10 +37,11 @@ internal sealed class ChangeLister(MvccStore store)
             leaves.Add(new IndexRange(firstKey.ToArray(), EarlierEnd(end, query.EndKey)?.ToArray()));
         }
 
+        BusyKeys busy = query.ExcludesBusyKeys || query.DetectsBusyKeys ? BusyKeys.At(current, store.Origins) : BusyKeys.None;
         List<FoundChange> batch = [];
         while (leaves.TryTake(selector.FirstRevision, out IndexRange range))
         {
-            Collect(range, query.Contains.Span, selector, batch);
+            Collect(range, query, busy, selector, batch);
         }
 
         // Read after the search, because a compaction meanwhile may have removed changes.
@@ -109,7 +110,7 @@ internal sealed class ChangeLister(MvccStore store)
                 ChangeKind kind = change.ReadKind(store);
                 bool isAfterOther = changes is [.., { } newer] && newer.Place.Revision == change.Place.Revision;
                 bool isAlone = query.DetectsTransactions && kind == ChangeKind.Updated && !isAfterOther && IsAlone(change.Place);
-                changes.Add(new RecordedChange(change.Key, change.Place, kind, origin) { IsAlone = isAlone });
+                changes.Add(new RecordedChange(change.Key, change.Place, kind, origin) { IsAlone = isAlone, IsBusy = change.IsBusy });
             }
         }
 
@@ -129,8 +130,9 @@ internal sealed class ChangeLister(MvccStore store)
 
     /// <summary>Offers the changes of the range's matching keys to the selector.</summary>
     /// <param name="batch">An empty list to work in.</param>
-    private void Collect(IndexRange range, ReadOnlySpan<byte> contains, ChangeSelector selector, List<FoundChange> batch)
+    private void Collect(IndexRange range, ChangesQuery query, BusyKeys busy, ChangeSelector selector, List<FoundChange> batch)
     {
+        ReadOnlySpan<byte> contains = query.Contains.Span;
         byte[]? cursor = range.Begin;
         ChangePlace? resumeAt = null;
         Span<int> slots = stackalloc int[IndexNode.Capacity];
@@ -153,8 +155,12 @@ internal sealed class ChangeLister(MvccStore store)
                 foreach (int slot in MatchNames(leaf.Keys.AsSpan(..endSlot), firstSlot, contains, slots))
                 {
                     byte[] key = leaf.Keys[slot];
-                    resumeAt = leaf.States[slot].Newest.Main >= firstRevision
-                        ? CopyChanges(key, leaf.States[slot], resumeAt, compacted, firstRevision, batch)
+                    ref readonly KeyState state = ref leaf.States[slot];
+                    bool isRecent = state.Newest.Main >= firstRevision;
+                    bool isBusy = isRecent && busy != BusyKeys.None && busy.Contains(state);
+                    long firstOfKey = query.OnlyNewestOfKeys ? state.Newest.Main : firstRevision;
+                    resumeAt = isRecent && !(isBusy && query.ExcludesBusyKeys)
+                        ? CopyChanges(key, state, isBusy, resumeAt, compacted, firstOfKey, batch)
                         : null;
                     if (resumeAt is not null)
                     {
@@ -206,7 +212,7 @@ internal sealed class ChangeLister(MvccStore store)
 
     /// <summary>Copies the changes of a key, newest first. Returns where to resume if the batch is full.</summary>
     private static ChangePlace? CopyChanges(
-        byte[] key, in KeyState state, ChangePlace? resumeAt, long compacted, long firstRevision, List<FoundChange> batch)
+        byte[] key, in KeyState state, bool isBusy, ChangePlace? resumeAt, long compacted, long firstRevision, List<FoundChange> batch)
     {
         int start = resumeAt is { } resumed ? LastIndexUpTo(state, resumed) : state.Past.Count;
         if (start < state.Past.Count && ChangeAt(state, start + 1).Main <= compacted)
@@ -236,7 +242,7 @@ internal sealed class ChangeLister(MvccStore store)
                 return place;
             }
 
-            batch.Add(new FoundChange(key, place, KindOf(state, i, change, compacted)));
+            batch.Add(new FoundChange(key, place, KindOf(state, i, change, compacted), isBusy));
             if (isOldest)
             {
                 break;
@@ -328,7 +334,7 @@ internal sealed class NewestChanges(int capacity, ChangePlace before, long first
 
 /// <summary>A change found in the key index.</summary>
 /// <param name="Kind">Null if only the record of the change tells it.</param>
-internal readonly record struct FoundChange(byte[] Key, ChangePlace Place, ChangeKind? Kind)
+internal readonly record struct FoundChange(byte[] Key, ChangePlace Place, ChangeKind? Kind, bool IsBusy = false)
 {
     /// <summary>May read the record from the disk, so do not hold the store's lock.</summary>
     public ChangeKind ReadKind(MvccStore store)

@@ -17,6 +17,9 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     /// <summary>Earlier revisions have no time and no author.</summary>
     public long FirstWithOrigin { get; set; }
 
+    /// <summary>The keys that count as busy.</summary>
+    public HashSet<string> BusyKeys { get; } = [];
+
     public long CompactRevision => store.CompactRevision;
 
     public ChangeOrigin? OriginOf(long revision) =>
@@ -59,8 +62,10 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
         }
     }
 
-    private static bool Fits(RecordedChange change, ChangesQuery query) =>
+    private bool Fits(RecordedChange change, ChangesQuery query) =>
         query.Origin.Fits(change.Origin)
+        && !(query.ExcludesBusyKeys && change.IsBusy)
+        && !(query.OnlyNewestOfKeys && store.Since(change.Place.Revision + 1).Any(later => later.Kv.Key.Span.SequenceEqual(change.Key.Span)))
         && (query.Kind is null || query.Kind == change.Kind)
         && !(query.ExcludesDeletes && change.Kind == ChangeKind.Deleted)
         && (!query.IsSingleKey || change.Key.Length == query.Prefix.Length)
@@ -75,6 +80,9 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     private RecordedChange Of(Event item, int place)
     {
         ChangeKind kind = item.Type == Event.Types.EventType.Delete ? ChangeKind.Deleted : item.Kv.Version == 1 ? ChangeKind.Created : ChangeKind.Updated;
-        return new RecordedChange(item.Kv.Key.Memory, new ChangePlace(item.Kv.ModRevision, place), kind, OriginOf(item.Kv.ModRevision));
+        return new RecordedChange(item.Kv.Key.Memory, new ChangePlace(item.Kv.ModRevision, place), kind, OriginOf(item.Kv.ModRevision))
+        {
+            IsBusy = BusyKeys.Contains(item.Kv.Key.ToStringUtf8()),
+        };
     }
 }

@@ -56,6 +56,12 @@ internal sealed record ChangeFilter(
             Alias = "way",
             Choices = [.. ChangeWords.OfWays],
         },
+        new(
+            "busy", "no keys that are written all the time",
+            a => a.HidesBusyKeys ? ChangesAddress.Hide : "", (a, v) => a with { HidesBusyKeys = v.Length > 0 })
+        {
+            Choices = [ChangesAddress.Hide],
+        },
         new("show", "the new and the old value", a => WordOf(a.Format), (a, v) => a with { Format = FormatOf(v) })
         {
             Choices = [.. ValueText.Common.Select(format => WordOf(format))],

@@ -43,6 +43,8 @@ internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
 
     private string? KindNote => query.ExcludesDeletes ? "The command also returns deletions." : null;
 
+    private string? BusyNote => query.ExcludesBusyKeys ? "The command also returns the changes of busy keys." : null;
+
     public static IEnumerable<RestRequest> Of(ChangesAddress address, ChangeTimeline shown, DateTimeOffset now)
     {
         ChangesQuery? query = address.ToQuery(ChangeTimeline.PageSize, now, out string? problem);
@@ -81,6 +83,7 @@ internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
             PathOf("changes", Key, [PrefixFlag, .. Filters, .. bounds]),
             RangeNote,
             KindNote,
+            BusyNote,
             foldsRuns ? "The command lists each change of a bulk operation, which the page shows as one row." : null,
             "The response has no values. It has whole notes, including secrets.",
             RestRequest.Paged);
@@ -92,7 +95,8 @@ internal sealed class ChangeRequests(ChangesAddress address, ChangesQuery query)
         bool isFiltered = Filters.Any(filter => filter is not null);
         string path = isFiltered ? PathOf("changes", Key, [PrefixFlag, "follow", .. Filters]) : PathOf("watch", Key, PrefixFlag);
         string content = isFiltered ? "with its author and its note, but without its value" : "with its whole value, including secrets";
-        string?[] differences = [$"The command prints each new change {content}.", RangeNote, KindNote, knowsPermissions ? null : NeedsAllKeys];
+        string?[] differences =
+            [$"The command prints each new change {content}.", RangeNote, KindNote, BusyNote, knowsPermissions ? null : NeedsAllKeys];
         return new RestRequest(Stream, path, differences) { IsStream = true };
     }
 }

@@ -20,6 +20,7 @@ public sealed class ChangeSearchTests
     [InlineData("my  key user:anna", "contains=my%20%20key&user=anna")]
     [InlineData("User: anna config/", "contains=config/&user=anna")]
     [InlineData("type:DELETE since:1h via:rest show:hex", "since=1h&way=rest&kind=delete&as=hex")]
+    [InlineData("busy:Hide db", "contains=db&busy=hide")]
     [InlineData("kind:put way:grpc", "way=grpc&kind=put")]
     [InlineData("since:2030-01-31 14:00 until:5 min ago db", "contains=db&since=2030-01-31T13:00Z&until=5 min ago")]
     [InlineData("since:14:00 config/", "contains=config/&since=2030-02-01T13:00Z")]
@@ -98,7 +99,7 @@ public sealed class ChangeSearchTests
     }
 
     [Theory]
-    [InlineData("", "prefix:|key:|since:|until:|user:|note:|type:|address:|via:|show:")]
+    [InlineData("", "prefix:|key:|since:|until:|user:|note:|type:|address:|via:|busy:|show:")]
     [InlineData("an", "an|prefix:an|key:an|user:anna")]
     [InlineData("del", "del|prefix:del|key:del|type:delete")]
     [InlineData("us", "us|prefix:us|key:us|user:")]

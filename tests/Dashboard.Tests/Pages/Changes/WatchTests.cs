@@ -90,7 +90,7 @@ public sealed class WatchTests : IAsyncDisposable
     public async Task From_now_on_shows_only_what_follows()
     {
         IRenderedComponent<ChangesPage> page = Open("watch?key=/a");
-        string link = page.Find(".changes__bar > .button").GetAttribute("href")!;
+        string link = page.Find(".changes__bar > .button:last-child").GetAttribute("href")!;
         await page.InvokeAsync(() => _context.Services.GetRequiredService<NavigationManager>().NavigateTo(link));
         page.WaitForAssertion(() => Assert.Empty(page.FindAll(".change")));
         _context.Store.Put("/c", "elsewhere");

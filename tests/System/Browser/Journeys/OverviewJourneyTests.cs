@@ -85,8 +85,57 @@ public sealed class OverviewJourneyTests(ChromiumFixture chromium)
         await user.PutAsRootAsync("/app/new", "mine");
         await Expect(root.Page.Locator(".recent__key")).ToContainTextAsync(["/app/new", "/other/zebra/new"]);
         await Expect(user.Window.Page.Locator(".recent__key")).ToHaveTextAsync(["/app/new", "/app/a/two", "/app/a/one", "/app/conf"]);
+
+        // Neither do foreign heartbeats show, nor that some of them have no row.
+        for (int i = 0; i < 5 * 8; i++)
+        {
+            await user.PutAsRootAsync($"/other/zebra/{i % 8}", "quagga");
+        }
+
+        await user.PutAsRootAsync("/app/last", "mine");
+        await Expect(root.Page.Locator(".recent__busy")).ToBeVisibleAsync();
+        await Expect(user.Window.Page.Locator(".recent__key").First).ToHaveTextAsync("/app/last");
+        await Expect(user.Window.Page.Locator(".recent__busy")).ToHaveCountAsync(0);
         string shown = await user.Window.Page.ContentAsync();
         Assert.All(LimitedUser.Foreign, word => Assert.DoesNotContain(word, shown, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public async Task No_write_changes_the_height_of_a_row_or_moves_a_card(int members)
+    {
+        const string Places = "() => [...document.querySelectorAll('main .card, .curves')].map(card => card.getBoundingClientRect().top).join()";
+        const string RowHeights = "rows => rows.map(row => row.getBoundingClientRect().height)";
+        await using DemoNode node = await DemoNode.StartAsync(members: members);
+        node.Store.Put("first", "1");
+        await using Window window = await chromium.OpenAsync(node.Address, Width, Height);
+        IPage page = window.Page;
+        await window.GoAsync("/ui");
+        string[] before = await MeasureAsync();
+        for (int i = 0; i < 7; i++)
+        {
+            string key = $"/registry/{new string('k', 20 * i)}/{i}";
+            node.Store.Put(key, new string('a', 30 * i));
+            node.Store.Put(key, new string('b', 30 * i));
+        }
+
+        node.Store.Put("last", "1");
+        await Expect(page.Locator(".recent__key").First).ToHaveTextAsync("last");
+        Assert.Equal(before, await MeasureAsync());
+
+        async Task<string[]> MeasureAsync()
+        {
+            List<string> places = [];
+            foreach (int width in new[] { 390, 768, 1024, Width, 2560 })
+            {
+                await page.SetViewportSizeAsync(width, Height);
+                double height = Assert.Single((await page.Locator(".recent__row").EvaluateAllAsync<double[]>(RowHeights)).Distinct());
+                places.Add($"{width} px: rows of {height}, cards at {await page.EvaluateAsync<string>(Places)}");
+            }
+
+            return [.. places];
+        }
     }
 
     [Fact]

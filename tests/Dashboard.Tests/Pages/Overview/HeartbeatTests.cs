@@ -1,0 +1,199 @@
+using Bunit;
+using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
+using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Pages.Changes;
+using WebEtcd.Dashboard.Pages.Overview;
+using WebEtcd.Dashboard.Tests.Fakes;
+using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
+
+namespace WebEtcd.Dashboard.Tests.Pages.Overview;
+
+/// <summary>Which keys Recent changes lists, and what it reads for them. Each revision is a minute after the one before.</summary>
+public sealed class HeartbeatTests : IAsyncDisposable
+{
+    private readonly DashboardContext _context = new();
+    private readonly SteppingTime _time = new();
+    private readonly CountedChanges _changes;
+    private RecentReader? _reader;
+
+    public HeartbeatTests()
+    {
+        _changes = new CountedChanges(_context.Changes);
+        _context.Services.AddSingleton<TimeProvider>(_time).AddSingleton<IChangeLogService>(_changes);
+    }
+
+    [Theory]
+    [InlineData(6, 12, "last")]
+    [InlineData(6, 13, "last")]
+    [InlineData(5, 12, "last")]
+    [InlineData(5, 13, "last keys")]
+    public async Task More_changes_are_read_only_if_the_first_ones_hold_too_few_keys(int keys, int changes, string reads)
+    {
+        for (int i = 0; i < changes; i++)
+        {
+            _context.Store.Put($"k{i % keys}", "v");
+        }
+
+        Assert.Equal(keys, (await ReadAsync()).Split(' ').Length);
+        Assert.Equal(reads, _changes.TakeReads());
+    }
+
+    [Fact]
+    public async Task A_key_that_fills_the_last_changes_hides_no_other()
+    {
+        _context.Store.Put("old", "v");
+        for (int i = 0; i < 12; i++)
+        {
+            _context.Store.Put("slow", "v");
+        }
+
+        Assert.Equal("slow old", await ReadAsync());
+    }
+
+    [Theory]
+    [InlineData(10, "config b11 b10 b9 b8 b7 +")]
+    [InlineData(11, "b11 b10 b9 b8 b7 b6 +")]
+    public async Task Other_keys_of_the_last_ten_minutes_come_first(int minutes, string rows)
+    {
+        _context.Store.Put("config", "v");
+        for (int i = 0; i < minutes; i++)
+        {
+            Beat(12);
+        }
+
+        Assert.Equal(rows, await ReadAsync());
+        Assert.Equal("last others", _changes.TakeReads());
+    }
+
+    [Theory]
+    [InlineData(1, 5, false)]
+    [InlineData(1, 6, true)]
+    [InlineData(6, 1, true)]
+    public async Task A_link_leads_to_Busiest_only_if_a_busy_key_has_no_row(int others, int busy, bool hasLink)
+    {
+        Enumerable.Range(0, others).ToList().ForEach(i => _context.Store.Put($"k{i}", "v"));
+        Beat(busy);
+        Assert.Equal(hasLink, (await ReadAsync()).EndsWith('+'));
+        _context.Store.Put("newest", "v");
+        Assert.Equal("ui/busiest", _context.Render<RecentChanges>().Find(".recent__busy").GetAttribute("href"));
+    }
+
+    [Fact]
+    public async Task Other_keys_without_a_row_lead_nowhere()
+    {
+        Enumerable.Range(0, 7).ToList().ForEach(i => _context.Store.Put($"k{i}", "v"));
+        Assert.Equal("k6 k5 k4 k3 k2 k1", await ReadAsync());
+    }
+
+    [Fact]
+    public async Task Between_two_searches_the_last_changes_update_the_rows()
+    {
+        _context.Store.Put("a", "v");
+        _context.Store.Put("b", "v");
+        Beat(12);
+        await ReadAsync();
+        _changes.TakeReads();
+
+        _time.Step(TimeSpan.FromMilliseconds(999));
+        _context.Store.Put("a", "v");
+        Assert.StartsWith("a b b11 ", await ReadAsync(), StringComparison.Ordinal);
+        Beat(12);
+        Assert.StartsWith("a b b11 ", await ReadAsync(), StringComparison.Ordinal);
+        _context.Changes.BusyKeys.Add("b");
+        _context.Store.Put("b", "v");
+        Assert.StartsWith("a b b11 ", await ReadAsync(), StringComparison.Ordinal);
+        Beat(12);
+        Assert.StartsWith("a b11 ", await ReadAsync(), StringComparison.Ordinal);
+        Assert.Equal("last last last last", _changes.TakeReads());
+
+        Assert.False(_reader!.IsSearchDue(_time.GetUtcNow()));
+        _time.Step(TimeSpan.FromMilliseconds(1));
+        Assert.True(_reader.IsSearchDue(_time.GetUtcNow()));
+        await ReadAsync();
+        Assert.Equal("last others", _changes.TakeReads());
+        Assert.False(_reader.IsSearchDue(_time.GetUtcNow().AddHours(1)));
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public void A_change_that_was_buried_between_two_searches_appears_although_the_writes_have_ended()
+    {
+        Beat(12);
+        IRenderedComponent<OverviewPage> page = _context.Open<OverviewPage>("/ui");
+        _context.Store.Write(revision => [.. PutsOf(["config", .. BusyKeys(13)], revision)]);
+        page.WaitForAssertion(() => Assert.Equal("b12", page.Find(".recent__key").TextContent));
+
+        _time.Step(TimeSpan.FromSeconds(1));
+        page.WaitForAssertion(() => Assert.Equal("config", page.Find(".recent__key").TextContent));
+    }
+
+    [Theory]
+    [InlineData("", 3, true)]
+    [InlineData("?busy=hide", 1, false)]
+    public void Changes_hides_busy_keys_only_with_its_filter(string query, int rows, bool offersFilter)
+    {
+        _context.Store.Put("config", "v");
+        Beat(2);
+        IRenderedComponent<ChangesPage> page = _context.Open<ChangesPage>("/ui/changes" + query);
+        page.WaitForAssertion(() => Assert.Equal(rows, page.FindAll(".change__key").Count));
+        Assert.Equal(offersFilter, page.FindAll(".changes__bar a[href='ui/changes?busy=hide']").Count == 1);
+    }
+
+    [Fact]
+    public void A_list_that_the_filter_has_emptied_says_so()
+    {
+        Beat(1);
+        IRenderedComponent<ChangesPage> page = _context.Open<ChangesPage>("/ui/changes?busy=hide");
+        Assert.Equal("ui/changes", page.WaitForElement(".empty a").GetAttribute("href"));
+    }
+
+    public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    private string[] BusyKeys(int count)
+    {
+        string[] keys = [.. Enumerable.Range(0, count).Select(i => $"b{i}")];
+        _context.Changes.BusyKeys.UnionWith(keys);
+        return keys;
+    }
+
+    private IEnumerable<Event> PutsOf(string[] keys, long revision) =>
+        keys.SelectMany(key => _context.Store.Put(new PutRequest { Key = ByteString.CopyFromUtf8(key) }, revision));
+
+    private void Beat(int keys) => _context.Store.Write(revision => [.. PutsOf(BusyKeys(keys), revision)]);
+
+    /// <summary>Returns the keys of the rows, and a plus if busy keys are left out.</summary>
+    private async Task<string> ReadAsync()
+    {
+        _reader ??= new RecentReader(_changes, _context.Services.GetRequiredService<PageServices>().GetHistory());
+        RecentList list = (await _reader.ReadAsync(_time.GetUtcNow(), CallContext.None))!;
+        return string.Join(' ', list.Rows.Select(row => row.Name)) + (list.OmitsBusyKeys ? " +" : "");
+    }
+
+    private sealed class CountedChanges(IChangeLogService inner) : IChangeLogService
+    {
+        private readonly List<string> _reads = [];
+
+        public long CompactRevision => inner.CompactRevision;
+
+        public string TakeReads()
+        {
+            string reads = string.Join(' ', _reads);
+            _reads.Clear();
+            return reads;
+        }
+
+        public ValueTask<ChangeListPage> ListAsync(ChangesQuery query, CallContext context)
+        {
+            _reads.Add(query.ExcludesBusyKeys ? "others" : query.OnlyNewestOfKeys ? "keys" : "last");
+            return inner.ListAsync(query, context);
+        }
+
+        public ValueTask<RevisionAtTime> RevisionAtAsync(DateTimeOffset time, CallContext context) => inner.RevisionAtAsync(time, context);
+
+        public ChangeOrigin? OriginOf(long revision) => inner.OriginOf(revision);
+    }
+}
