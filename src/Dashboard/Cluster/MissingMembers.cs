@@ -24,9 +24,15 @@ internal sealed record MissingMembers(IReadOnlyList<string> Ready, IReadOnlyList
             Title = "This node is cut off",
             IsCutOff = true,
             Cause = $"The cluster works: your browser reaches {string.Join(", ", missing.Ready)}. This node has no quorum, so its clients wait. {finding.Cause}",
+            FirstStep = $"Continue on {missing.Ready[0]}.",
             NextStep = $"Continue on {missing.Ready[0]}{(finding.HasRunningMembers ? $". {finding.NextStep}" : $", and {Repair}")}",
         },
-        (_, { Alive.Count: > 0 }) => finding with { NextStep = $"Your browser reaches {string.Join(", ", missing.Alive)}, so {Repair}" },
+        (_, { Alive.Count: > 0 }) => finding with
+        {
+            // The whole text is one step.
+            FirstStep = null,
+            NextStep = $"Your browser reaches {string.Join(", ", missing.Alive)}, so {Repair}",
+        },
         _ => finding,
     };
 }

@@ -61,6 +61,9 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
     /// <summary>The name of the member that the finding is about; empty for a finding about the cluster.</summary>
     public string Subject { get; init; } = "";
 
+    /// <summary>One short action, which pages show before they unfold <see cref="NextStep"/>; null to show that text at once.</summary>
+    public string? FirstStep { get; init; }
+
     public FindingKey Key => new(Code, Subject);
 
     public FindingTopic Topic => Code.Topic;

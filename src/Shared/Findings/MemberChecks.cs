@@ -78,6 +78,7 @@ internal static class MemberChecks
             $"Writes need {quorum} of {voters} voting members, and this node cannot reach {DescribeMissing(missing, now)}.",
             steps.ForQuorum())
         {
+            FirstStep = steps.First(),
             MembersToStart = steps.IdsToStart,
             HasRunningMembers = steps.HasRunningMembers,
         };
@@ -94,6 +95,7 @@ internal static class MemberChecks
             steps.ForOne())
         {
             Subject = missing.NameOrId(),
+            FirstStep = steps.First(),
             MembersToStart = steps.IdsToStart,
         };
     }

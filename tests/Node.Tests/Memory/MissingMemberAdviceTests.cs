@@ -24,6 +24,7 @@ public sealed class MissingMemberAdviceTests
                 + "keys, versions and leases take 200 MiB, and member n2 has 108 MiB for them.",
             explained.Cause);
         Assert.Equal($"First raise the memory limit of member n2 to 512 MiB or more. {finding.NextStep}", explained.NextStep);
+        Assert.Equal("Raise the memory limit of member n2 to 512 MiB or more.", explained.FirstStep);
     }
 
     [Theory]

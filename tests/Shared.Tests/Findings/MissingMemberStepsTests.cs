@@ -64,6 +64,36 @@ public sealed class MissingMemberStepsTests
     }
 
     [Theory]
+    [InlineData("", "closed", "Start infra2.")]
+    [InlineData("", "silent", "Check whether infra2 is running.")]
+    [InlineData("", "rejects", "Read in the log of infra2 why the connection fails.")]
+    [InlineData("", "witnessed", "Repair the network between infra2 and this node.")]
+    [InlineData("", "connected", "Check the disk, the CPU usage and the log of infra2.")]
+    [InlineData("", "damaged", "Follow the steps in the finding about the damaged data of infra2.")]
+    [InlineData("closed", "closed", "Start infra1 and infra2.")]
+    [InlineData("silent", "closed", "Start infra2.")]
+    [InlineData("closed", "damaged", "Start infra1.")]
+    [InlineData("silent", "silent", "Check whether infra1 and infra2 are running.")]
+    [InlineData("closed", "rejects", "Read in the log of infra2 why the connection fails.")]
+    public void The_first_step_is_one_action_and_starts_no_member_that_runs(string second, string third, string step)
+    {
+        ClusterView view = Fail(Fail(Views.Cluster(3), 2, second), 3, third);
+        FindingCode code = second.Length == 0 ? FindingCodes.MemberUnreachable : FindingCodes.NoQuorum;
+        Assert.Equal(step, ClusterFindings.Of(view).Single(finding => finding.Code == code).FirstStep);
+
+        static ClusterView Fail(ClusterView view, ulong id, string how) => how switch
+        {
+            "closed" => Lose(view, id, link => link with { IsPortClosed = true }),
+            "silent" => Lose(view, id, link => link),
+            "rejects" => Lose(view, id, link => link with { Rejection = Reason }),
+            "witnessed" => Fail(view, id, "closed").With(2, member => member with { Links = [Views.Link(id, member.ObservedAt)] }),
+            "connected" => Fail(view, id, "silent").With(1, member => member with { Links = [Views.Link(id, member.ObservedAt)] }),
+            "damaged" => Fail(view, id, "closed").With(id, member => member with { Storage = member.Storage with { Damage = "META" } }),
+            _ => view,
+        };
+    }
+
+    [Theory]
     [InlineData(2, "", null)]
     [InlineData(3, "", "has sent it 3 snapshots in a row. A member gets a snapshot when it needs entries")]
     [InlineData(4, "no space left", "The last one failed: no space left.")]

@@ -41,6 +41,7 @@ internal sealed class MissingMemberAdvice(EtcdStateMachine stateMachine, PeerVie
             {
                 Cause = $"{finding.Cause} The memory limit of {names} is too small for the store: "
                     + $"keys, versions and leases take {indexBytes >> 20} MiB, and {quotas} for them.",
+                FirstStep = $"Raise the memory limit of {names} to {neededBytes >> 20} MiB or more.",
                 NextStep = $"First raise the memory limit of {names} to {neededBytes >> 20} MiB or more. {finding.NextStep}",
             };
         }
