@@ -4,8 +4,8 @@ namespace WebEtcd.Dashboard.Streams;
 
 /// <summary>Writes and reads of the whole cluster in the last minutes, for small curves. Each value stands for <see cref="Step"/>; the newest is the last.</summary>
 /// <remarks>A step without samples is NaN, and so is the latency of a step without writes.</remarks>
-/// <param name="Writes">Puts and transactions per second, of all members together.</param>
-/// <param name="Reads">Ranges per second, of all members together.</param>
+/// <param name="Writes">Puts, deletes and writing transactions per second, of all members together.</param>
+/// <param name="Reads">Ranges and read-only transactions per second, of all members together.</param>
 /// <param name="WriteMs">Median latency of writes in milliseconds, at the member where it was highest.</param>
 public sealed record ClusterTraffic(IReadOnlyList<double> Writes, IReadOnlyList<double> Reads, IReadOnlyList<double> WriteMs)
 {
@@ -32,9 +32,9 @@ public sealed record ClusterTraffic(IReadOnlyList<double> Writes, IReadOnlyList<
                 long i = step.Key - last + Length - 1;
                 if (i is >= 0 and < Length)
                 {
-                    writes[i] = double.MaxNumber(writes[i], 0) + step.Average(sample => sample.PutsPerSecond + sample.TxnsPerSecond);
-                    reads[i] = double.MaxNumber(reads[i], 0) + step.Average(sample => sample.RangesPerSecond);
-                    double slowest = step.Max(sample => Math.Max(sample.PutP50Ms, sample.TxnP50Ms));
+                    writes[i] = double.MaxNumber(writes[i], 0) + step.Average(sample => sample.WritesPerSecond());
+                    reads[i] = double.MaxNumber(reads[i], 0) + step.Average(sample => sample.ReadsPerSecond());
+                    double slowest = step.Max(sample => Math.Max(sample.PutP50Ms, sample.WriteTxnP50Ms ?? sample.TxnP50Ms));
                     latency[i] = slowest > 0 ? double.MaxNumber(latency[i], slowest) : latency[i];
                 }
             }

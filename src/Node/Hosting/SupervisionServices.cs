@@ -44,7 +44,7 @@ internal sealed partial class MemoryLimitWatch(
 
     /// <summary>Reads and lease renewals add no entry to the log, so they are counted separately.</summary>
     internal static long CountCalls(ulong appliedIndex, TrafficMeter traffic, long renewals) =>
-        (long)appliedIndex + traffic.Ranges.Count + traffic.Txns.Count + renewals;
+        (long)appliedIndex + traffic.Ranges.Count + traffic.ReadTxns.Count + traffic.WriteTxns.Count + renewals;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

@@ -65,7 +65,10 @@ internal sealed class TrafficMeter
 
     public LatencyRecorder Ranges { get; } = new();
 
-    public LatencyRecorder Txns { get; } = new();
+    /// <summary>Transactions that have no write in any branch.</summary>
+    public LatencyRecorder ReadTxns { get; } = new();
+
+    public LatencyRecorder WriteTxns { get; } = new();
 
     /// <summary>Puts, deletes and transactions that write.</summary>
     public LatencyRecorder Writes { get; } = new();

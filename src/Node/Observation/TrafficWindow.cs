@@ -35,7 +35,8 @@ internal sealed class TrafficWindow(TrafficMeter meter, NodeMeters meters, EtcdS
         {
             PutsPerSecond = (current.Puts - oldest.Puts) / seconds,
             RangesPerSecond = (current.Ranges - oldest.Ranges) / seconds,
-            TxnsPerSecond = (current.Txns - oldest.Txns) / seconds,
+            TxnsPerSecond = (current.ReadTxns + current.WriteTxns - oldest.ReadTxns - oldest.WriteTxns) / seconds,
+            ReadTxnsPerSecond = (current.ReadTxns - oldest.ReadTxns) / seconds,
             WatchEventsPerSecond = (current.WatchEvents - oldest.WatchEvents) / seconds,
             PutLatency = LatencyRecorder.Between(oldest.PutBuckets, current.PutBuckets),
             RangeLatency = LatencyRecorder.Between(oldest.RangeBuckets, current.RangeBuckets),
@@ -43,6 +44,7 @@ internal sealed class TrafficWindow(TrafficMeter meter, NodeMeters meters, EtcdS
             ResidentBytes = Environment.WorkingSet,
             CpuPercent = (current.Cpu - oldest.Cpu).TotalSeconds / seconds * 100,
             TxnLatency = LatencyRecorder.Between(oldest.TxnBuckets, current.TxnBuckets),
+            WriteTxnLatency = LatencyRecorder.Between(oldest.WriteTxnBuckets, current.WriteTxnBuckets),
             ApplyLatency = LatencyRecorder.Between(oldest.ApplyBuckets, current.ApplyBuckets),
             WriteLatency = SampleWriteLatency(current.Timestamp),
             Totals = TotalsOf(current),
@@ -55,6 +57,7 @@ internal sealed class TrafficWindow(TrafficMeter meter, NodeMeters meters, EtcdS
         Puts = LatencyRecorder.TotalsOf(reading.PutBuckets),
         Ranges = LatencyRecorder.TotalsOf(reading.RangeBuckets),
         Txns = LatencyRecorder.TotalsOf(reading.TxnBuckets),
+        ReadTxns = LatencyRecorder.TotalsOf(reading.ReadTxnBuckets),
         Applies = LatencyRecorder.TotalsOf(reading.ApplyBuckets),
         Syncs = LatencyRecorder.TotalsOf(meters.WalSyncLatencies.Copy()),
         WatchEvents = reading.WatchEvents,
@@ -77,14 +80,20 @@ internal sealed class TrafficWindow(TrafficMeter meter, NodeMeters meters, EtcdS
         Stopwatch.GetTimestamp(),
         meter.Puts.Count,
         meter.Ranges.Count,
-        meter.Txns.Count,
+        meter.ReadTxns.Count,
+        meter.WriteTxns.Count,
         stateMachine.Watches.RecentStatistics().EventsSent,
         meter.Puts.Copy(),
         meter.Ranges.Copy(),
-        meter.Txns.Copy(),
+        meter.ReadTxns.Copy(),
+        meter.WriteTxns.Copy(),
         meters.Apply.Latencies.Copy(),
         Environment.CpuUsage.TotalTime);
 
     private sealed record Reading(
-        long Timestamp, long Puts, long Ranges, long Txns, long WatchEvents, long[] PutBuckets, long[] RangeBuckets, long[] TxnBuckets, long[] ApplyBuckets, TimeSpan Cpu);
+        long Timestamp, long Puts, long Ranges, long ReadTxns, long WriteTxns, long WatchEvents,
+        long[] PutBuckets, long[] RangeBuckets, long[] ReadTxnBuckets, long[] WriteTxnBuckets, long[] ApplyBuckets, TimeSpan Cpu)
+    {
+        public long[] TxnBuckets => [.. ReadTxnBuckets.Zip(WriteTxnBuckets, static (reads, writes) => reads + writes)];
+    }
 }

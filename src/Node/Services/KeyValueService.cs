@@ -132,7 +132,7 @@ internal sealed class KeyValueService(
         }
 
         headers.Fill(response.Header);
-        long end = isRead ? RecordRead(traffic.Txns, start, context) : traffic.Txns.Record(start);
+        long end = isRead ? RecordRead(traffic.ReadTxns, start, context) : traffic.WriteTxns.Record(start);
         if (isRead)
         {
             slowRequests?.OnReadEnded("read-only txn", !TxnKind.IsSerializable(request), start, end);

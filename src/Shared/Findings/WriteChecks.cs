@@ -100,7 +100,7 @@ internal static class WriteChecks
         }
 
         MemberView? slowest = view.Members
-            .Where(member => member.Reachable && member.Traffic.PutsPerSecond + member.Traffic.TxnsPerSecond >= MinWritesPerSecond)
+            .Where(member => member.Reachable && member.Traffic.WritesPerSecond() >= MinWritesPerSecond)
             .MaxBy(member => member.Traffic.WriteLatency.P50);
         string writes = slowest is { Traffic.WriteLatency.P50: var median } && median > TimeSpan.Zero
             ? $" Half of the writes that {slowest.NameOrId()} received took {Units.LatencyInSentence(median)} or longer."

@@ -24,6 +24,15 @@ public readonly record struct MemberSample
 
     public double TxnsPerSecond { get; init; }
 
+    /// <summary>The transactions that can write; null in the samples of earlier releases.</summary>
+    public double? WriteTxnsPerSecond { get; init; }
+
+    /// <summary>The read-only transactions; null in the samples of earlier releases.</summary>
+    public double? ReadTxnsPerSecond { get; init; }
+
+    /// <summary><see cref="TxnP50Ms"/> without read-only transactions. It is not stored, so it is null for samples from the disk.</summary>
+    public double? WriteTxnP50Ms { get; init; }
+
     public double WatchEventsPerSecond { get; init; }
 
     public double PutP50Ms { get; init; }
@@ -80,6 +89,10 @@ public readonly record struct MemberSample
 
     /// <summary>Duration of the last snapshot that was completed in the interval; 0 for none.</summary>
     public double SnapshotMs { get; init; }
+
+    public double WritesPerSecond() => PutsPerSecond + (WriteTxnsPerSecond ?? TxnsPerSecond);
+
+    public double ReadsPerSecond() => RangesPerSecond + (ReadTxnsPerSecond ?? 0);
 
     /// <summary>The share of this sample in an average of several.</summary>
     public double Weight() => Length > TimeSpan.Zero ? Length.TotalSeconds : 1;

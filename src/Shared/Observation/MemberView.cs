@@ -452,6 +452,14 @@ public sealed record TrafficView
     [FieldNumber(22)]
     public LatencyView WriteLatency { get; init; } = LatencyView.None;
 
+    /// <summary>The read-only part of <see cref="TxnsPerSecond"/>. Earlier releases do not report it, so all their transactions count as writes.</summary>
+    [FieldNumber(23)]
+    public double ReadTxnsPerSecond { get; init; }
+
+    /// <summary><see cref="TxnLatency"/> without read-only transactions. Earlier releases do not report it.</summary>
+    [FieldNumber(24)]
+    public LatencyView WriteTxnLatency { get; init; } = LatencyView.None;
+
     /// <summary>Average number of writes that waited for their turn in the last seconds.</summary>
     [FieldNumber(70)]
     public double QueuedWrites { get; init; }
@@ -459,6 +467,10 @@ public sealed record TrafficView
     /// <summary>Null if the member's release does not report it.</summary>
     [FieldNumber(30)]
     public TotalsView? Totals { get; init; }
+
+    public double WritesPerSecond() => PutsPerSecond + (TxnsPerSecond - ReadTxnsPerSecond);
+
+    public double ReadsPerSecond() => RangesPerSecond + ReadTxnsPerSecond;
 }
 
 /// <summary>Quantiles of a latency over the last seconds.</summary>

@@ -87,6 +87,7 @@ public sealed class SampleMeter
             LatencyCounts.Between(before.Txns, after.Txns),
             LatencyCounts.Between(before.Applies, after.Applies),
             LatencyCounts.Between(before.Syncs, after.Syncs));
+        var writeTxns = LatencyCounts.Between(before.WriteTxns(), after.WriteTxns());
         return sample.WithQuantilesOf([latencies]) with
         {
             Length = length,
@@ -96,6 +97,9 @@ public sealed class SampleMeter
             PutsPerSecond = latencies.Puts.Total / seconds,
             RangesPerSecond = latencies.Ranges.Total / seconds,
             TxnsPerSecond = latencies.Txns.Total / seconds,
+            WriteTxnsPerSecond = writeTxns.Total / seconds,
+            ReadTxnsPerSecond = (latencies.Txns.Total - writeTxns.Total) / seconds,
+            WriteTxnP50Ms = SampleLatencies.QuantileMs([latencies], _ => writeTxns, 0.5),
             WatchEventsPerSecond = (after.WatchEvents - before.WatchEvents) / seconds,
             CpuPercent = (after.Cpu - before.Cpu).TotalSeconds / seconds * 100,
             WalBytesPerSecond = (member.Storage.Wal?.WrittenBytes - previous?.Storage.Wal?.WrittenBytes) / seconds ?? double.NaN,

@@ -32,4 +32,10 @@ public sealed record TotalsView
 
     [FieldNumber(8)]
     public TimeSpan Cpu { get; init; }
+
+    /// <summary>The read-only part of <see cref="Txns"/>; empty if the member's release does not report it.</summary>
+    [FieldNumber(9)]
+    public IReadOnlyList<int> ReadTxns { get; init; } = [];
+
+    public int[] WriteTxns() => [.. Txns.Select((count, bucket) => unchecked(count - (bucket < ReadTxns.Count ? ReadTxns[bucket] : 0)))];
 }

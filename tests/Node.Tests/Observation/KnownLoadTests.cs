@@ -72,8 +72,8 @@ public sealed class KnownLoadTests
         MetricBoard board = await charts.ReadAsync(isFromArchive);
         HashSet<string> checkedIds = [];
         Check("puts", 0, 5, 0, 10, 0, 0);
-        Check("ranges", 0, 2, 0, 5, 0, 0);
-        Check("txns", 0, 1, 0, 5, 0, 0);
+        Check("ranges", 0, 3, 0, 5, 0, 0);
+        Check("txns", 0, 2, 0, 5, 0, 0);
         Check("watch-events", 0, 6, 0, 0, 0, 0);
         CheckLevel("watchers", second => second < 20 ? 0 : 2);
         CheckLevel("connections", second => second < 20 ? 0 : 4);
@@ -166,6 +166,8 @@ public sealed class KnownLoadTests
         {
             await node.Keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestPut = Put("other") } } }, CallContext.None);
             await node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("other") }, CallContext.None);
+            var read = new RequestOp { RequestRange = new RangeRequest { Key = AuthNode.Bytes("other") } };
+            await node.Keys.TxnAsync(new TxnRequest { Success = { read } }, CallContext.None);
             await node.Keys.DeleteRangeAsync(new DeleteRangeRequest { Key = AuthNode.Bytes("other") }, CallContext.None);
             await node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("other"), Serializable = true }, CallContext.None);
         }
@@ -188,7 +190,7 @@ public sealed class KnownLoadTests
     {
         TrafficMeter traffic = node.Get<TrafficMeter>();
         NodeMeters meters = node.Get<NodeMeters>();
-        LatencyRecorder[] recorders = [traffic.Puts, traffic.Ranges, traffic.Txns, meters.WalSyncLatencies, meters.Apply.Latencies];
+        LatencyRecorder[] recorders = [traffic.Puts, traffic.Ranges, traffic.WriteTxns, meters.WalSyncLatencies, meters.Apply.Latencies];
         foreach ((int index, LatencyRecorder recorder) in recorders.Index())
         {
             for (int i = 0; i < (isLast ? 1 : 49); i++)

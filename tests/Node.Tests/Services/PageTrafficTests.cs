@@ -8,9 +8,9 @@ namespace WebEtcd.Node.Tests.Services;
 public sealed class PageTrafficTests
 {
     [Theory]
-    [InlineData(false, 1, 2)]
-    [InlineData(true, 0, 1)]
-    public async Task Reads_of_pages_are_no_load_but_their_writes_are(bool isFromPage, long ranges, long transactions)
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public async Task Reads_of_pages_are_no_load_but_their_writes_are(bool isFromPage, long reads)
     {
         await using AuthNode node = await AuthNode.StartAsync();
         var call = new CallContext { IsFromPage = isFromPage };
@@ -19,6 +19,6 @@ public sealed class PageTrafficTests
         await node.Keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestRange = range } } }, call);
         await node.Keys.TxnAsync(new TxnRequest { Success = { new RequestOp { RequestPut = new PutRequest { Key = range.Key } } } }, call);
         TrafficMeter traffic = node.Get<TrafficMeter>();
-        Assert.Equal((ranges, transactions), (traffic.Ranges.Count, traffic.Txns.Count));
+        Assert.Equal((reads, reads, 1), (traffic.Ranges.Count, traffic.ReadTxns.Count, traffic.WriteTxns.Count));
     }
 }

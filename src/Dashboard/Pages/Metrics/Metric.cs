@@ -13,8 +13,8 @@ public sealed record Metric(string Id, MetricGroup Group, string Title, MetricUn
 {
     public static readonly IReadOnlyList<Metric> All =
     [
-        CreateRate("puts", "Writes", sample => sample.PutsPerSecond + sample.TxnsPerSecond),
-        CreateRate("ranges", "Reads", sample => sample.RangesPerSecond),
+        CreateRate("puts", "Writes", sample => sample.WritesPerSecond()),
+        CreateRate("ranges", "Reads", sample => sample.ReadsPerSecond()),
         CreateRate("txns", "Transactions", sample => sample.TxnsPerSecond),
         CreateRate("watch-events", "Watch events", sample => sample.WatchEventsPerSecond),
         CreateLevel(Requests, "watchers", "Watchers", MetricUnit.Count, MetricFold.Sum, sample => sample.Watchers),
@@ -41,6 +41,8 @@ public sealed record Metric(string Id, MetricGroup Group, string Title, MetricUn
         new("cpu", Store, "CPU, one core", MetricUnit.Percent, MetricFold.Average, MetricFold.Sum, sample => sample.CpuPercent),
         CreateLevel(Store, "memory", "Memory", MetricUnit.Bytes, MetricFold.Sum, sample => sample.ResidentBytes),
         CreateRate("single-writes", "Single writes", sample => sample.PutsPerSecond) with { HasChart = false },
+        CreateRate("single-reads", "Single reads", sample => sample.RangesPerSecond) with { HasChart = false },
+        CreateRate("puts-and-txns", "Single writes and transactions", sample => sample.PutsPerSecond + sample.TxnsPerSecond) with { HasChart = false },
     ];
 
     /// <summary>False for a metric that is only in the CSV file.</summary>

@@ -10,7 +10,7 @@ internal static class MetricFile
     /// <summary>Scripts read these columns, so they keep their names and their order when a chart changes. Add new ones at the end.</summary>
     private static readonly (string MetricId, string Name)[] Columns =
     [
-        ("single-writes", "Puts"), ("ranges", "Ranges"), ("txns", "Transactions"), ("watch-events", "Watch events"),
+        ("single-writes", "Puts"), ("single-reads", "Ranges"), ("txns", "Transactions"), ("watch-events", "Watch events"),
         ("watchers", "Watchers"), ("connections", "Connections"),
         ("put-p50", "Put, p50"), ("range-p50", "Range, p50"), ("txn-p50", "Transaction, p50"),
         ("put-p99", "Put, p99"), ("range-p99", "Range, p99"), ("txn-p99", "Transaction, p99"),
@@ -18,7 +18,7 @@ internal static class MetricFile
         ("pending", "Proposals pending"), ("failed", "Proposals failed"), ("leader-changes", "Leader changes"),
         ("db-size", "Database on disk"), ("db-in-use", "Database in use"), ("leases", "Leases"),
         ("cpu", "CPU, one core"), ("memory", "Memory"), ("log-size", "Log on disk"),
-        ("puts", "Writes"),
+        ("puts-and-txns", "Writes"),
         ("wal-written", "WAL written"), ("since-snapshot", "Entries since the snapshot"), ("snapshots", "Snapshot"),
     ];
 

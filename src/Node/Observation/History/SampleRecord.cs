@@ -6,7 +6,7 @@ namespace WebEtcd.Node.Observation.History;
 /// <summary>
 /// The samples of all reachable members in a period. In a file, each member has its id (u64), its averages and its maxima. Averages and maxima are each written
 /// as a bit mask (varint) and the values (f32) that differ from their default. <see cref="SampleFields.Defaults"/> has the defaults of averages,
-/// and the default of a maximum is the average. An idle member takes about 70 bytes.
+/// and the default of a maximum is the average. An idle member takes about 80 bytes.
 /// </summary>
 /// <param name="AtMs">End of the period, in milliseconds since 1970.</param>
 internal sealed record SampleRecord(long AtMs, IReadOnlyList<SampleRow> Rows)
@@ -103,7 +103,7 @@ internal readonly record struct SampleRow(ulong MemberId, double[] Average, doub
 /// <summary>The values of a sample in the order of the files. Add new values at the end. In older files, these are unknown.</summary>
 internal static class SampleFields
 {
-    public const int Count = 29;
+    public const int Count = 31;
 
     public const int ProposalsFailed = 14;
     public const int LeaderChanges = 15;
@@ -127,6 +127,7 @@ internal static class SampleFields
         sample.SizeBytes, sample.SizeInUseBytes, sample.LogBytes, sample.Leases, sample.Watchers, sample.Connections,
         sample.CpuPercent, sample.ResidentBytes,
         sample.NewFailures, sample.Elections, sample.WalBytesPerSecond, sample.EntriesSinceSnapshot, sample.SnapshotMs,
+        sample.WriteTxnsPerSecond ?? double.NaN, sample.ReadTxnsPerSecond ?? double.NaN,
     ];
 
     public static MemberSample Make(DateTimeOffset at, ReadOnlySpan<double> numbers) => new()
@@ -162,5 +163,7 @@ internal static class SampleFields
         WalBytesPerSecond = numbers[26],
         EntriesSinceSnapshot = numbers[27],
         SnapshotMs = numbers[28],
+        WriteTxnsPerSecond = double.IsNaN(numbers[29]) ? null : numbers[29],
+        ReadTxnsPerSecond = double.IsNaN(numbers[30]) ? null : numbers[30],
     };
 }

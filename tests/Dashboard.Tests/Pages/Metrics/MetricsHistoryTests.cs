@@ -133,6 +133,8 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
         {
             RangesPerSecond = 2,
             TxnsPerSecond = 3,
+            WriteTxnsPerSecond = 2,
+            ReadTxnsPerSecond = 1,
             WatchEventsPerSecond = 4,
             Watchers = 5,
             Connections = 6,

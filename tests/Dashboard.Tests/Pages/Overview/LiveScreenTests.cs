@@ -141,10 +141,15 @@ public sealed class LiveScreenTests : IAsyncDisposable
         IRenderedComponent<OverviewPage> page = Open();
         Assert.Equal(
             [$"infra0 {Figures}", "infra1 No answer, last seen 7 s ago", "infra2 No answer since this node started"], Texts(page, ".wal-line"));
+    }
 
-        string[] rows = Texts(page, ".card--table tbody tr");
-        Assert.Contains("6.1 MiB", rows[0], StringComparison.Ordinal);
-        Assert.DoesNotMatch("6.1 MiB|913|follows", rows[1]);
+    [Theory]
+    [InlineData(1, "1 key 6.1 MiB database")]
+    [InlineData(2, "2 keys 6.1 MiB database")]
+    public void The_head_of_the_page_has_the_keys_and_the_size_of_the_database(long keys, string text)
+    {
+        Change(1, member => member with { Store = member.Store with { KeyCount = keys } });
+        Assert.Equal([text], Texts(Open(), ".page-head .overview__store"));
     }
 
     [Theory]
@@ -193,11 +198,11 @@ public sealed class LiveScreenTests : IAsyncDisposable
     {
         Change(1, member => member with { Store = member.Store with { KeyCount = 0 } });
         IRenderedComponent<OverviewPage> page = Open();
-        string[] Titles() => Texts(page, "#first-steps-title, #topology-title, #members-title");
-        Assert.Equal(["First steps", "Cluster", "Members"], Titles());
+        string[] Titles() => Texts(page, "#first-steps-title, #topology-title, #node-title");
+        Assert.Equal(["First steps", "Cluster", "infra0"], Titles());
 
         Change(1, member => member with { Store = member.Store with { KeyCount = 1 } });
-        page.WaitForAssertion(() => Assert.Equal(["Cluster", "First steps", "Members"], Titles()));
+        page.WaitForAssertion(() => Assert.Equal(["Cluster", "First steps", "infra0"], Titles()));
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

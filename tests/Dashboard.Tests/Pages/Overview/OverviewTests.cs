@@ -186,7 +186,7 @@ public sealed class OverviewTests
         context.Observer.Publish(context.Observer.Current.With(3, member => member with { Reachable = false }));
         IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
         Assert.Contains("infra2 is unreachable", page.Find("svg.topology").GetAttribute("aria-label"), StringComparison.Ordinal);
-        Assert.Equal(["leader", "follower", "unreachable"], page.FindAll("tbody .badge").Select(badge => badge.TextContent));
+        Assert.Equal(["leader", "follower", "unreachable"], page.FindAll(".node__role").Select(role => role.TextContent));
     }
 
     [Fact]
@@ -195,7 +195,7 @@ public sealed class OverviewTests
         await using DashboardContext context = new(members: 3);
         context.Observer.Publish(context.Observer.Current.With(3, member => member with { Reachable = false, ObservedAt = DateTimeOffset.MinValue }));
         IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
-        Assert.Contains("not connected since this node started", page.Find(".card--table").TextContent, StringComparison.Ordinal);
+        Assert.Contains("No answer since this node started", page.Find(".card--wals").TextContent, StringComparison.Ordinal);
         Assert.Contains(page.FindAll(".node__note"), note => note.TextContent == "never connected");
     }
 

@@ -19,7 +19,7 @@ public sealed class SampleHistoryTests
     {
         double[] numbers = [.. Enumerable.Range(1, SampleFields.Count).Select(i => i * 1.5)];
         MemberSample sample = SampleFields.Make(Start, numbers);
-        PropertyInfo[] properties = [.. typeof(MemberSample).GetProperties().Where(property => property.PropertyType == typeof(double))];
+        PropertyInfo[] properties = [.. typeof(MemberSample).GetProperties().Where(property => property.GetValue(sample) is double)];
         Assert.Equal(SampleFields.Count, properties.Length);
         Assert.Equal(numbers, properties.Select(property => (double)property.GetValue(sample)!).Order());
         Assert.Equal(numbers, SampleFields.Read(sample));
@@ -30,6 +30,15 @@ public sealed class SampleHistoryTests
         Assert.Equal(numbers, read.Rows[0].Average);
         Assert.Equal(worst, read.Rows[0].Worst);
         Assert.Equal(new double[SampleFields.Count], read.Rows[1].Average);
+    }
+
+    [Fact]
+    public void A_record_of_an_earlier_release_counts_all_transactions_as_writes()
+    {
+        double[] numbers = [1, 2, 40, .. new double[26]];
+        HistoryRecord written = new SampleRecord(7, [new SampleRow(1, numbers, numbers)]).Write();
+        MemberSample sample = SampleFields.Make(Start, SampleRecord.Read(written.AtMs, written.Data.Span).Rows[0].Average);
+        Assert.Equal((41, 2), (sample.WritesPerSecond(), sample.ReadsPerSecond()));
     }
 
     [Fact]
