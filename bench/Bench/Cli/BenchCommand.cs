@@ -49,7 +49,7 @@ internal static class BenchCommand
                 "large-store" => RunAsync(new Flags(rest, "no-copies"), LargeStoreOptions.Parse, LargeStoreCommand.RunAsync),
                 "kubernetes" => RunAsync(new Flags(rest, "range-stream"), KubernetesOptions.Parse, KubernetesCommand.RunAsync),
                 "browse" => RunAsync(new Flags(rest, "no-load"), BrowseOptions.Parse, BrowseCommand.RunAsync),
-                "dashboards" => RunAsync(new Flags(rest, "no-compression", "quick"), DashboardsOptions.Parse, DashboardsCommand.RunAsync),
+                "dashboards" => RunAsync(new Flags(rest, "no-compression", "heartbeats", "quick"), DashboardsOptions.Parse, DashboardsCommand.RunAsync),
                 "take-overs" => RunAsync(new Flags(rest), TakeOversOptions.Parse, TakeOversCommand.RunAsync),
                 "backup" => RunAsync(new Flags(rest), ContinuousBackupCommand.Parse, command => command.RunAsync()),
                 "verification" => RunAsync(new Flags(rest), VerificationCommand.Parse, command => command.RunAsync()),

@@ -28,6 +28,10 @@ internal static class DashboardsCommand
             {
                 await LatenessPart.RunAsync(options);
             }
+            if (options.Parts.Contains("updates"))
+            {
+                await UpdatesPart.RunAsync(options);
+            }
             if (options.Parts.Contains("idle"))
             {
                 errors += await BuildsPart.RunIdleAsync(options);
@@ -48,11 +52,11 @@ internal static class DashboardsCommand
 /// <summary>The flags of <c>dashboards</c>.</summary>
 internal sealed record DashboardsOptions
 {
-    private static readonly string[] AllParts = ["speed", "memory", "lateness", "idle", "clients"];
+    private static readonly string[] AllParts = ["speed", "memory", "lateness", "updates", "idle", "clients"];
 
     public required ServerCommand WebEtcd { get; init; }
 
-    /// <summary>Another build, which the parts lateness, idle and clients measure too; null for none.</summary>
+    /// <summary>Another build, which the parts lateness, updates, idle and clients measure too; null for none.</summary>
     public required ServerCommand? Baseline { get; init; }
 
     public IReadOnlyList<ServerCommand> Builds => Baseline is null ? [WebEtcd] : [Baseline, WebEtcd];
@@ -74,6 +78,12 @@ internal sealed record DashboardsOptions
 
     /// <summary>Keys that are written before lateness is measured.</summary>
     public required int LatenessKeys { get; init; }
+
+    /// <summary>The keys among which the part updates writes.</summary>
+    public required int UpdatedKeys { get; init; }
+
+    /// <summary>Whether these keys are written so often beforehand that the dashboard calls them busy.</summary>
+    public required bool AreHeartbeats { get; init; }
 
     /// <summary>Numbers of clients for the loads without a fixed rate.</summary>
     public required IReadOnlyList<int> Clients { get; init; }
@@ -119,6 +129,8 @@ internal sealed record DashboardsOptions
                 : throw new UsageException($"--part is all or one of {string.Join(", ", AllParts)}, not '{part}'"),
             LatenessPutRate = flags.Number("lateness-rate", 100, 1, 10_000),
             LatenessKeys = flags.Number("lateness-keys", 0, 0, 10_000_000),
+            UpdatedKeys = flags.Number("keys", quick ? 1000 : 1_000_000, 1, 10_000_000),
+            AreHeartbeats = flags.Switch("heartbeats"),
             Clients = flags.Text("clients") is null ? [16, 256] : [.. flags.Text("clients")!.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(ClientsOf)],
             PacedRate = flags.Quantity("paced", 2000),
             Rounds = flags.Number("rounds", quick ? 2 : 5, 1, 100),

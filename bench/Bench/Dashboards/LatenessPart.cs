@@ -20,9 +20,9 @@ internal static class LatenessPart
     private const double SecondsPerMark = 0.07;
     private const int KeptMarks = 20;
     private const int OtherKeys = 1000;
+    private const int ValueBytes = 256;
 
     private static readonly TimeSpan MaxLateness = TimeSpan.FromSeconds(15);
-    private static readonly ByteString Value = ByteString.CopyFromUtf8(new string('v', 256));
 
     public static async Task RunAsync(DashboardsOptions options)
     {
@@ -53,7 +53,7 @@ internal static class LatenessPart
         }
         using HttpClient http = server.CreateHttpClient();
         using GrpcCaller caller = await GrpcCaller.ConnectAsync(server.Endpoint);
-        await caller.CallAsync("/etcdserverpb.KV/Put", PutOf($"{ShownMarks.Folder}other"), PutResponse.Parser);
+        await caller.CallAsync("/etcdserverpb.KV/Put", PutOf($"{ShownMarks.Folder}other", mark: -1), PutResponse.Parser);
         await using OpenPages pages = await OpenPages.OpenAsync(http, count, routes, options.Compressed);
         List<(string Route, ShownMarks Marks)> observed = [];
         foreach (OpenPage page in pages.All.Where(page => NameOf(page.Route) is not null))
@@ -92,9 +92,11 @@ internal static class LatenessPart
 
     private static string Whole(double number) => FormattableString.Invariant($"{number:N0}");
 
-    private static PutRequest PutOf(string key) => new() { Key = ByteString.CopyFromUtf8(key), Value = Value };
+    private static PutRequest PutOf(string key, int mark) => new() { Key = ByteString.CopyFromUtf8(key), Value = ShownMarks.ValueOf(mark, ValueBytes) };
 
-    /// <summary>Writes at a fixed rate. Some of the writes add a mark and delete an old one, so that their folder stays small.</summary>
+    /// <summary>
+    /// Writes at a fixed rate. Some of the writes add a mark and delete an old one, so that their folder stays small. Every value has the newest mark.
+    /// </summary>
     private sealed class MarkWriter(GrpcCaller caller, double putsPerSecond)
     {
         private readonly int _putsPerMark = Math.Max(1, (int)Math.Round(putsPerSecond * SecondsPerMark));
@@ -120,14 +122,14 @@ internal static class LatenessPart
         {
             if (Puts++ % _putsPerMark != 0)
             {
-                return new TxnRequest { Success = { new RequestOp { RequestPut = PutOf($"bench/{Puts % OtherKeys}") } } };
+                return new TxnRequest { Success = { new RequestOp { RequestPut = PutOf($"bench/{Puts % OtherKeys}", MarkedAt.Count - 1) } } };
             }
             int mark = MarkedAt.Count;
             MarkedAt.Add(Stopwatch.GetTimestamp());
             var delete = new DeleteRangeRequest { Key = ByteString.CopyFromUtf8(ShownMarks.KeyOf(mark - KeptMarks)) };
             return new TxnRequest
             {
-                Success = { new RequestOp { RequestDeleteRange = delete }, new RequestOp { RequestPut = PutOf(ShownMarks.KeyOf(mark)) } },
+                Success = { new RequestOp { RequestDeleteRange = delete }, new RequestOp { RequestPut = PutOf(ShownMarks.KeyOf(mark), mark) } },
             };
         }
     }

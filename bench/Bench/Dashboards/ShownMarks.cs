@@ -1,10 +1,11 @@
 using System.Buffers.Text;
 using System.Diagnostics;
+using Google.Protobuf;
 
 namespace WebEtcd.Bench.Dashboards;
 
 /// <summary>
-/// Records when one page first showed each mark, a key with a number in its name. A page that shows a mark is up to date with the
+/// Records when one page first showed each mark, a number in the name or the value of a key. A page that shows a mark is up to date with the
 /// earlier ones too, even if they have left its list. Thread-safe.
 /// </summary>
 internal sealed class ShownMarks
@@ -16,6 +17,7 @@ internal sealed class ShownMarks
 
     private readonly Lock _lock = new();
     private readonly List<long> _shownAt = [];
+    private int _updates;
 
     public int Count
     {
@@ -28,14 +30,21 @@ internal sealed class ShownMarks
         }
     }
 
+    /// <summary>The batches that have shown a newer mark.</summary>
+    public int Updates => Volatile.Read(ref _updates);
+
     /// <param name="mark">Counts from 0.</param>
-    public static string KeyOf(int mark) => FormattableString.Invariant($"{Folder}mark{FirstName - mark}");
+    public static string KeyOf(int mark) => Folder + NameOf(mark);
+
+    /// <summary>A value that begins with the mark. A page that lists only a few of the written keys shows it with any of them.</summary>
+    public static ByteString ValueOf(int mark, int length) => ByteString.CopyFromUtf8($"{NameOf(mark)} ".PadRight(length, 'v'));
 
     /// <param name="batch">A render batch, whose texts are in UTF-8.</param>
     public void Read(ReadOnlySpan<byte> batch, long receivedAt)
     {
         lock (_lock)
         {
+            int known = _shownAt.Count;
             while (batch.IndexOf("mark9"u8) is >= 0 and var start)
             {
                 batch = batch[(start + "mark".Length)..];
@@ -45,6 +54,8 @@ internal sealed class ShownMarks
                     _shownAt.Add(receivedAt);
                 }
             }
+
+            _updates += _shownAt.Count > known ? 1 : 0;
         }
     }
 
@@ -57,4 +68,6 @@ internal sealed class ShownMarks
                 Stopwatch.GetElapsedTime(written, mark < _shownAt.Count ? _shownAt[mark] : now).TotalMilliseconds)];
         }
     }
+
+    private static string NameOf(int mark) => FormattableString.Invariant($"mark{FirstName - mark}");
 }
