@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Files;
@@ -29,7 +30,7 @@ internal static class JsonKeys
             text.Append(isRelative ? RelativeMark : SavedAnswers.CouldPassForAnswer(tree) ? ExportMark : "");
             using (Utf8JsonWriter writer = new(text, WriteOptions))
             {
-                tree.WriteTo(writer);
+                JsonPieces.Write(writer, tree);
             }
 
             text.Append("\n");

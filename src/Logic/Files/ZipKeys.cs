@@ -5,6 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Files;
 
@@ -118,7 +119,7 @@ internal static class ZipKeys
         writer.WriteStartArray();
         foreach (NamedValue value in numbered)
         {
-            writer.WriteStringValue(BinaryText.Of(value.Name));
+            JsonPieces.WriteText(writer, BinaryText.Of(value.Name));
             writer.Flush();
         }
 

@@ -26,13 +26,13 @@ public sealed record RangeChoice(RangeKind Kind, string Key, string End)
 
     public static RangeChoice Parse(string kind, string? key, string? end) => new(Kinds.FirstOrDefault(known => Word(known) == kind), key ?? "", end ?? "");
 
-    /// <summary>Reads the range of a request.</summary>
+    /// <summary>Reads the range of a request, for display.</summary>
     /// <param name="rangeEnd">The range end of the request: empty for one key, a zero byte for all keys from <paramref name="key"/> on, else the first key after the range.</param>
     public static RangeChoice Of(ReadOnlySpan<byte> key, ReadOnlySpan<byte> rangeEnd) =>
-        rangeEnd.IsEmpty ? new RangeChoice(RangeKind.Key, KeyText.Whole(key), "")
-        : rangeEnd is [0] ? key is [] or [0] ? new RangeChoice(RangeKind.Prefix, "", "") : new RangeChoice(RangeKind.From, KeyText.Whole(key), "")
-        : rangeEnd.SequenceEqual(KeyRange.EndOfPrefix(key)) ? new RangeChoice(RangeKind.Prefix, KeyText.Whole(key), "")
-        : new RangeChoice(RangeKind.Range, KeyText.Whole(key), KeyText.Whole(rangeEnd));
+        rangeEnd.IsEmpty ? new RangeChoice(RangeKind.Key, KeyText.Format(key), "")
+        : rangeEnd is [0] ? key is [] or [0] ? new RangeChoice(RangeKind.Prefix, "", "") : new RangeChoice(RangeKind.From, KeyText.Format(key), "")
+        : rangeEnd.SequenceEqual(KeyRange.EndOfPrefix(key)) ? new RangeChoice(RangeKind.Prefix, KeyText.Format(key), "")
+        : new RangeChoice(RangeKind.Range, KeyText.Format(key), KeyText.Format(rangeEnd));
 
     /// <summary>Returns the name that addresses use for a kind.</summary>
     public static string Word(RangeKind kind) => kind.ToString().ToLowerInvariant();

@@ -34,14 +34,14 @@ internal static class JsonPieces
         {
             int end = Math.Min(start + PieceCharacters, text.Length);
             writer.WriteStringValueSegment(text[start..end], isFinalSegment: end == text.Length);
-            ValueBudget.Write(writer.BytesCommitted + writer.BytesPending);
+            Charge(writer);
         }
     }
 
     /// <summary>A name cannot be written in pieces, so a long one is charged.</summary>
     public static void WriteName(Utf8JsonWriter writer, string name)
     {
-        if (name.Length > PieceCharacters)
+        if (name.Length > PieceCharacters && ValueBudget.IsOpen)
         {
             ValueBudget.Build((long)name.Length * BytesPerEscapedCharacter);
         }
@@ -49,9 +49,9 @@ internal static class JsonPieces
         writer.WritePropertyName(name);
     }
 
-    private static void Write(Utf8JsonWriter writer, JsonNode? node)
+    public static void Write(Utf8JsonWriter writer, JsonNode? node)
     {
-        ValueBudget.Write(writer.BytesCommitted + writer.BytesPending);
+        Charge(writer);
         switch (node)
         {
             case null:
@@ -82,6 +82,15 @@ internal static class JsonPieces
             default:
                 node.WriteTo(writer);
                 break;
+        }
+    }
+
+    // An export has a limit of its own.
+    private static void Charge(Utf8JsonWriter writer)
+    {
+        if (ValueBudget.IsOpen)
+        {
+            ValueBudget.Write(writer.BytesCommitted + writer.BytesPending);
         }
     }
 }

@@ -152,6 +152,18 @@ public sealed class RangeAnswer : IDisposable
         }
     }
 
+    /// <summary>Returns a key of the current piece as the index holds it, which saves a copy. Do not change it.</summary>
+    public byte[] SharedKey(ReadOnlySpan<byte> key)
+    {
+        int index = 0;
+        while (!key.SequenceEqual(_batch[index].Key))
+        {
+            index++;
+        }
+
+        return _batch[index].Key;
+    }
+
     public void Dispose()
     {
         using (_store.Gate.Enter())

@@ -74,6 +74,10 @@ public sealed class LongKeysTests
     }
 
     [Fact]
+    public void The_range_of_a_watch_or_a_permission_is_cut() =>
+        Assert.InRange(RangeText.Of(Key(100_000), Key(100_001)).ToString().Length, 600, 700);
+
+    [Fact]
     public void Names_of_users_are_cut_above_4096_characters_and_their_links_differ()
     {
         string whole = new('u', 4096);

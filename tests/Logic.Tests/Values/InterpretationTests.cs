@@ -159,6 +159,15 @@ public sealed class InterpretationTests : IDisposable
     }
 
     [Fact]
+    public void A_map_entry_of_the_wrong_type_damages_its_object()
+    {
+        using IDisposable strict = Interpretation.WithoutFallback();
+        byte[] WithEntry(byte[] value) => StoredObject.Of("v1", "Secret", StoredObject.Message(2, StoredObject.Text(1, "a"), value));
+        Assert.NotNull(KubernetesYaml.Of(WithEntry(StoredObject.Text(2, "b"))));
+        Assert.Null(KubernetesYaml.Of(WithEntry(StoredObject.Number(2, 0))));
+    }
+
+    [Fact]
     public void A_toml_text_that_ends_within_an_escape_is_an_error()
     {
         using IDisposable strict = Interpretation.WithoutFallback();

@@ -1,6 +1,8 @@
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Services.Browsing;
 
@@ -22,6 +24,9 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
         get => _looksAtValues;
         set => (_looksAtValues, Searched) = (value, value == _looksAtValues ? Searched : 0);
     }
+
+    /// <summary>The range that is being read.</summary>
+    public RangeAnswer? Source { get; set; }
 
     /// <summary>Number of keys read in this pass.</summary>
     public long Searched { get; private set; }
@@ -75,6 +80,9 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
         return hits;
     }
 
+    // Each search would otherwise copy all long keys of the store.
+    private byte[] Keep(ReadOnlySpan<byte> key) => key.Length > LongKeys.MaxWholeBytes ? Source!.SharedKey(key) : key.ToArray();
+
     private FindExcerpt ExcerptOf(byte[] source) =>
         matcher.TryFind(source, out TextMatch shown) ? shown.Excerpt(query.ShowsEdgeSpaces) : FindExcerpt.Hidden;
 
@@ -85,7 +93,7 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
             return false;
         }
 
-        _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, matches, null));
+        _hits.Add(new FindHit(Keep(keyValue.Key), keyValue.ModRevision, matches, null));
         return true;
     }
 
@@ -108,7 +116,7 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
             _heldBytes += keyValue.Value.Length;
         }
 
-        _hits.Add(new FindHit(keyValue.Key.ToArray(), keyValue.ModRevision, [], excerpt));
+        _hits.Add(new FindHit(Keep(keyValue.Key), keyValue.ModRevision, [], excerpt));
         return true;
     }
 

@@ -59,6 +59,8 @@ internal sealed class KeyBrowserService(StateReader reader, KeyReadBarrier reads
         PreviewReader previews = new(query.MaxBytes);
         foreach (byte[] key in query.Keys)
         {
+            previews.Key = key;
+
             // A range of this key alone. Unlike a request for a single key, it passes the value without a copy.
             using RangeAnswer answer = Reader.OpenRange(new RangeRequest { Key = UnsafeByteOperations.UnsafeWrap(key), RangeEnd = ByteString.CopyFrom([.. key, 0]), Revision = query.Revision });
             if (Reader.ReadOrStopNode(static answer => answer.MoveNext(), answer))
@@ -78,6 +80,9 @@ internal sealed class PreviewReader(int maxBytes) : IKeyValueVisitor
 {
     public List<KeyPreview> Found { get; } = [];
 
+    /// <summary>The key that is read next. Its preview shares this array, which can have a megabyte.</summary>
+    public byte[] Key { get; set; } = [];
+
     public void Visit(in KeyValueView keyValue) =>
-        Found.Add(new KeyPreview(keyValue.Key.ToArray(), keyValue.Value[..Math.Min(maxBytes, keyValue.Value.Length)].ToArray(), keyValue.Value.Length, keyValue.ModRevision));
+        Found.Add(new KeyPreview(Key, keyValue.Value[..Math.Min(maxBytes, keyValue.Value.Length)].ToArray(), keyValue.Value.Length, keyValue.ModRevision));
 }

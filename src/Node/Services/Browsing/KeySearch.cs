@@ -59,6 +59,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
             collector.LooksAtValues = searchesValues;
             RangeRequest request = new() { Key = key, RangeEnd = rangeEnd, Revision = revision, KeysOnly = !searchesValues, MayOmitLeases = true };
             using RangeAnswer answer = reader.OpenRange(request);
+            collector.Source = answer;
             for (bool hasMore = true; hasMore && !collector.IsFull;)
             {
                 cancellation.ThrowIfCancellationRequested();
@@ -94,16 +95,24 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
     /// </summary>
     private async Task<bool> ReadAsync(RangeAnswer answer, HitCollector collector, LargeReadSlot slot, CancellationToken cancellation)
     {
-        await limiter.BeginTurnAsync(slot);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(slot.Cancellation, cancellation);
-        return await Task.Run(
-            async () =>
-            {
-                bool hasMore = ReadAndEndTurn(answer, collector);
-                await collector.MakeExcerptsAsync(either.Token);
-                return hasMore;
-            },
-            CancellationToken.None);
+        try
+        {
+            await limiter.BeginTurnAsync(slot);
+            return await Task.Run(
+                async () =>
+                {
+                    bool hasMore = ReadAndEndTurn(answer, collector);
+                    await collector.MakeExcerptsAsync(either.Token);
+                    return hasMore;
+                },
+                CancellationToken.None);
+        }
+        catch (OperationCanceledException) when (slot.IsEnded)
+        {
+            // The search has waited so long that other large reads have got its memory.
+            throw new EtcdException(EtcdErrors.TooManyRequests);
+        }
     }
 
     private bool ReadAndEndTurn(RangeAnswer answer, HitCollector collector)

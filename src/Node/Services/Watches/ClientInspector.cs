@@ -1,4 +1,6 @@
+using System.Runtime.InteropServices;
 using System.Text;
+using Google.Protobuf;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Services;
@@ -154,14 +156,18 @@ internal sealed class WatchFilter(WatchesQuery query)
 /// <summary>Converts watchers to rows of the list of watches.</summary>
 internal static class WatchRows
 {
+    // A key can have a megabyte, and each open page lists the watches again and again.
+    private static byte[] ArrayOf(ByteString key) =>
+        MemoryMarshal.TryGetArray(key.Memory, out ArraySegment<byte> bytes) && bytes.Array?.Length == key.Length ? bytes.Array : key.ToByteArray();
+
     public static OpenWatch Of(WatchSession session, in WatcherInfo watcher, string user, long revision)
     {
         WatchProgress progress = ProgressOf(watcher, revision);
         bool isBehind = progress is WatchProgress.Behind or WatchProgress.Blocked;
         return new OpenWatch(
             new WatchPlace(session.StreamId, watcher.WatchId),
-            watcher.Key.ToByteArray(),
-            watcher.RangeEnd.ToByteArray(),
+            ArrayOf(watcher.Key),
+            ArrayOf(watcher.RangeEnd),
             watcher.StartRevision,
             watcher.NextRevision,
             progress,

@@ -65,6 +65,30 @@ public sealed class ValueWorkTests
     }
 
     [Fact]
+    public async Task Hits_and_previews_share_a_long_key_with_the_index()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        foreach (string end in (string[])["a", "b"])
+        {
+            await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes(new string('k', 4096) + end), Value = AuthNode.Bytes("v") }, CallContext.None);
+        }
+
+        IKeyBrowserService browser = node.Get<IKeyBrowserService>();
+        FolderPage folder = await browser.ListFolderAsync(new FolderQuery(default, (byte)'/', default, null, 10), CallContext.None);
+
+        // Arrays are compared by reference.
+        byte[][] keys = [.. folder.Entries.Select(entry => entry.Name)];
+        foreach (string text in (string[])["k", "v"])
+        {
+            List<FindProgress> all = await browser.FindAsync(new FindQuery(default, text, 10) { InValues = true }, CallContext.None).ToListAsync();
+            Assert.True(keys.SequenceEqual(all.SelectMany(progress => progress.Hits).Select(hit => hit.Key)));
+        }
+
+        IReadOnlyList<KeyPreview> previews = await browser.PreviewAsync(new PreviewQuery(keys, 10), CallContext.None);
+        Assert.True(keys.SequenceEqual(previews.Select(preview => preview.Key)));
+    }
+
+    [Fact]
     public void A_failure_is_logged_once_a_minute_and_without_its_message()
     {
         using CapturedLogs logs = new();
