@@ -82,7 +82,7 @@ public static class MemberSearch
         KnownMember WithNameOfProcess(KnownMember row) => !row.IsStarted
             && replies.Where(reply => reply.PeerUrls.Intersect(row.PeerUrls).Any()).Select(NameOf).Distinct().ToArray() is [{ } name]
             && rows.All(other => other.Name != name)
-            && owners.All(copy => copy.Name != name && copy.State.MemberId != row.Id)
+            && owners.All(copy => copy.Name != name)
                 ? row with { Name = name }
                 : row;
 

@@ -69,7 +69,7 @@ public sealed class UnfinishedRestoreTests
     {
         DataCopy kept = OnDisk(Restored(2)) with { KeptFolder = "/data2/member.kept" };
 
-        Assert.True(IsFinished(Plan([Restored(1), kept])));
+        Assert.Contains("Restore n2", StepsOf(Plan([Restored(1), kept]).Options[0]));
         Assert.False(IsFinished(Plan([Restored(1), kept with { Summary = kept.Summary with { Term = 2 } }])));
         Assert.False(IsFinished(Plan([Restored(1), kept with { State = kept.State with { RestoredFrom = null } }])));
         Assert.False(IsFinished(Plan([Restored(1) with { State = Restored(1).State with { UnconfirmedLeaderId = 2 } }])));

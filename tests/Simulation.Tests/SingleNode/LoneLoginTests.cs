@@ -5,6 +5,7 @@ using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Testing.Disk;
@@ -59,6 +60,16 @@ public sealed class LoneLoginTests
         SimulatedDisk disk = await LiveAsync(kind == "no password" ? [other] : [.. start[..3], other, .. start[3..]], losesPower);
 
         Assert.Equal(LoneVerdict.StayAlone, Decide(disk, Password));
+    }
+
+    [Fact]
+    public void A_named_token_is_data_also_after_its_revocation()
+    {
+        var login = new StartLogin(Password);
+
+        Assert.True(login.Explains(new AuthTables { Enabled = true, Revision = 4 }));
+        Assert.False(login.Explains(new AuthTables { Tokens = { new NamedTokenRow() } }));
+        Assert.False(login.Explains(new AuthTables { TokenRevokedIndex = 9 }));
     }
 
     private static string HashOf(string password) =>

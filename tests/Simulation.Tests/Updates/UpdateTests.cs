@@ -80,6 +80,21 @@ public sealed class UpdateTests
     }
 
     [Fact]
+    public void A_stop_after_the_answer_of_the_leader_does_not_hide_the_success()
+    {
+        var world = new RedialWorld(1, voters: 3);
+        ulong follower = world.DeafId = (Settle(world) % 3) + 1;
+        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
+        world.RunFor(200 * WorldSettings.Millisecond);
+
+        MemberLife life = world.Members[follower].Life!;
+        life.Enter(() => life.Runtime.Consensus.Tracker.Close(EtcdErrors.Stopped));
+        world.RunFor(100 * WorldSettings.Millisecond);
+
+        Assert.NotNull(ResultOf(update));
+    }
+
+    [Fact]
     public void After_a_lost_answer_a_snapshot_makes_the_outcome_unknown()
     {
         var world = new RedialWorld(1, voters: 3) { LostPercent = 100 };
