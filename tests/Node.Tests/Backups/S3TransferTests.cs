@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Restores;
@@ -187,6 +189,20 @@ public sealed class S3TransferTests : IDisposable
 
         await Assert.ThrowsAsync<IOException>(() => DownloadAsync(OpenForCommand(pauses)));
         Assert.Empty(pauses.Seconds);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_refused_connection_causes_a_pause()
+    {
+        // A bound socket that does not listen refuses connections.
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var settings = new S3Settings(new Uri($"http://{closed.LocalEndPoint}"), null);
+
+        IOException error = await Assert.ThrowsAsync<IOException>(() => DownloadAsync(BackupPlaces.Open("s3://bucket/f", settings)));
+
+        Assert.Equal(S3Trouble.Outage, S3Calls.TroubleOf(error));
     }
 
     [Fact]
