@@ -150,7 +150,7 @@ public sealed class DamageAdviceTests : IAsyncDisposable
 
         Assert.Equal(1, await damaged.WaitForExitAsync());
         await Eventually.PrintedAsync($"This member's data is damaged: {file} at offset ", () => damaged.Output);
-        await Eventually.PrintedAsync("Remove n1: etcdctl member remove ", () => damaged.Output);
+        await Eventually.PrintedAsync("Remove n1: etcdctl --endpoints=CLIENT_URL member remove ", () => damaged.Output);
         string plan = await RunAsync($"webetcd doctor --data-dir '{_directory["n1"]}' --endpoints {ports[1].ClientUrl} || true");
         Assert.Contains(", damaged", plan, StringComparison.Ordinal);
     }

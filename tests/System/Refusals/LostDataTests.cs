@@ -81,9 +81,9 @@ public sealed class LostDataTests : ClusterTest
         {
             string output = lost.Process.Output;
             Assert.Single(output.Split('\n'), text => text.StartsWith("webetcd: ", StringComparison.Ordinal));
-            Assert.Contains($"etcdctl member remove {lost.Id:x}", output, StringComparison.Ordinal);
+            Assert.Contains($"etcdctl --endpoints=CLIENT_URL member remove {lost.Id:x}", output, StringComparison.Ordinal);
             Assert.Contains(
-                $"etcdctl member add {lost.Name} --learner --peer-urls={lost.AdvertisedPeerUrl}", output, StringComparison.Ordinal);
+                $"etcdctl --endpoints=CLIENT_URL member add {lost.Name} --learner --peer-urls={lost.AdvertisedPeerUrl}", output, StringComparison.Ordinal);
             Assert.DoesNotContain("   at ", lost.Process.Output, StringComparison.Ordinal);
         }
     }
