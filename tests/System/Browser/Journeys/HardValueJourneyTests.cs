@@ -4,7 +4,6 @@ using System.Text;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
-using WebEtcd.Testing.Fakes;
 using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys;
