@@ -93,6 +93,7 @@ public sealed class CurlButtonTests : IAsyncDisposable
     [InlineData("key=app/a&end=%5Cx00", "changes?prefix&limit=50", "keys outside it")]
     [InlineData("prefix=app/x&key=app/a&end=app/z", "changes/app/x?prefix&limit=50", "keys outside it")]
     [InlineData("kind=put", "changes?prefix&limit=50", "also returns deletions")]
+    [InlineData("busy=hide", "changes?prefix&limit=50", "also returns the changes of busy keys")]
     public void A_filter_that_the_api_lacks_is_named(string query, string list, string difference)
     {
         IElement dialog = Open<ChangesPage>("/ui/changes?" + query);
