@@ -21,7 +21,7 @@ internal sealed partial class EtcdctlAccess(IReadOnlyList<string> flags, IReadOn
                 .SelectMany(NamesOfFlags)
                 .Distinct()
                 .Select(name => "ETCDCTL_" + name.TrimStart('-').Replace('-', '_').ToUpperInvariant())
-                .Where(name => !string.IsNullOrEmpty(readVariable(name))),
+                .Where(name => readVariable(name) is not null),
         ];
         return variables.Length > 0
             ? [$"etcdctl rejects a flag whose environment variable is also set, so first run: unset {string.Join(' ', variables)}"]

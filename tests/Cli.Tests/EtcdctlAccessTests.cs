@@ -39,7 +39,7 @@ public sealed class EtcdctlAccessTests
     [Fact]
     public void Without_a_serving_member_the_reporter_is_the_endpoint_and_variables_are_unset_before_the_steps()
     {
-        var access = new EtcdctlAccess([], [], name => name is "ETCDCTL_ENDPOINTS" or "ETCDCTL_USER" or "ETCDCTL_CACERT" ? "set" : null);
+        var access = new EtcdctlAccess([], [], name => name is "ETCDCTL_ENDPOINTS" or "ETCDCTL_CACERT" ? "set" : name is "ETCDCTL_USER" ? "" : null);
 
         string[] lines = access.Complete(["Replace it.", "1. etcdctl --user=root member remove 3"], s_reporter, "n3");
 

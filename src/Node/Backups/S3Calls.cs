@@ -34,7 +34,7 @@ internal static class S3Deadlines
 /// <summary>Whether waiting can help after a failed request.</summary>
 internal enum S3Trouble
 {
-    /// <summary>The store has given an answer that it would give again.</summary>
+    /// <summary>The store has given an answer that it would give again, or has accepted no connection for a minute.</summary>
     Lasting,
 
     /// <summary>The connection has failed, or the store reports a temporary error.</summary>
@@ -97,10 +97,10 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
             // The library follows a redirect only to a host of Amazon.
             throw Failure("the answer cannot be used; if the store redirects to another host, give that host as the endpoint");
         }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        catch (Exception error) when (error is TimeoutException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
-            // Before the deadline, only an attempt to connect times out.
-            throw Failure("the store does not answer in time", timeout.IsCancellationRequested ? S3Trouble.Silence : S3Trouble.Outage);
+            // Before the deadline, only the attempts to connect time out. They have taken a minute, so a further pause would not help.
+            throw Failure("the store does not answer in time", timeout.IsCancellationRequested ? S3Trouble.Silence : S3Trouble.Lasting);
         }
         catch (IOException error)
         {
