@@ -29,9 +29,10 @@ internal static class ValueEndpoint
         {
             var user = PageUser.Of(http);
             PageServices services = http.RequestServices.GetRequiredService<PageServices>();
-            byte[]? longKey = LongKeys.HasMark(name) ? await LongKeys.FindAsync(name, services.Get<IChangeLogService>(), user.Call(aborted)) : null;
+            ReadOnlyMemory<byte>? middle =
+                LongKeys.HasMark(name) ? await LongKeys.FindAsync(name, services.Get<IChangeLogService>(), user.Call(aborted)) : null;
             byte[] key = KeyText.Parse(name);
-            GC.KeepAlive(longKey);
+            GC.KeepAlive(middle);
             if (services.Masks.IsMasked(key))
             {
                 throw new EtcdException(Masks.Refusal);
@@ -65,8 +66,7 @@ internal static class ValueEndpoint
     /// <summary>The last part of the key, with an extension that fits the value when it has none.</summary>
     private static string FileName(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> value)
     {
-        string name = KeyText.Format(key).TrimEnd('/');
-        name = name[(name.LastIndexOf('/') + 1)..];
+        string name = KeyText.LastPart(key);
         name = name.Length == 0 ? "value" : name;
         return name.Contains('.', StringComparison.Ordinal) ? name : name + ValueText.Suggest(value) switch
         {

@@ -99,10 +99,9 @@ internal static class PageCursor
     /// <summary>Converts a cursor to text; null if there is no next page.</summary>
     public static string? Encode(byte[]? cursor) => cursor is null ? null : Base64Url.EncodeToString(cursor);
 
-    /// <summary>Shortens a long cursor like a key. Without its last byte, it is the start of a key, so the mark can be resolved.</summary>
-    public static string? ToLink(string? cursor) => Decode(cursor) is { Length: > LongKeys.MaxWholeBytes + 1 } bytes
-        ? KeyText.Format(bytes[..^1]) + KeyText.Format(bytes[^1..])
-        : cursor;
+    /// <summary>Shortens a long cursor like a key. It differs from a key only in its last byte, so the mark can be resolved.</summary>
+    public static string? ToLink(string? cursor) =>
+        Decode(cursor) is { Length: > LongKeys.MaxWholeBytes } bytes ? KeyText.Format(bytes.AsSpan()) : cursor;
 
     public static string? FromLink(string? text) => string.IsNullOrEmpty(text) ? null : LongKeys.HasMark(text) ? Encode(KeyText.Parse(text)) : text;
 

@@ -67,8 +67,7 @@ internal static class KeyFiles
     /// <summary>Name of the exported file of a folder.</summary>
     public static string NameOf(KeyFileFormat format, ReadOnlySpan<byte> folder)
     {
-        string last = KeyText.Format(folder.Trim((byte)'/'));
-        last = string.Concat(last[(last.LastIndexOf('/') + 1)..].Where(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')).TrimStart('.');
+        string last = string.Concat(KeyText.LastPart(folder).Where(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.')).TrimStart('.');
         return (last.Length > 0 ? last : "keys") + Extension(format);
     }
 

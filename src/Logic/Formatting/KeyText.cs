@@ -13,11 +13,18 @@ internal static class KeyText
 {
     /// <summary>Only an address can lead back from the text of a long key. For a field or a script, pass the key as an array.</summary>
     public static string Format(ReadOnlySpan<byte> key) =>
-        key.Length <= LongKeys.MaxWholeBytes ? Whole(key) : Whole(key[..LongKeys.StartOf(key)]) + LongKeys.MarkOf(key);
+        key.Length <= LongKeys.MaxWholeBytes ? Whole(key) : Around(key, LongKeys.MarkOf(key[LongKeys.MiddleOf(key)]));
 
     /// <summary>The text of a long key can be parsed as long as the caller keeps this array.</summary>
     public static string Format(byte[]? key) =>
-        key is not { Length: > LongKeys.MaxWholeBytes } ? Whole(key) : Whole(key.AsSpan(0, LongKeys.StartOf(key))) + LongKeys.Remember(key);
+        key is not { Length: > LongKeys.MaxWholeBytes } ? Whole(key) : Around(key, LongKeys.Remember(key));
+
+    /// <summary>The text after the last slash that has one, for the name of a file.</summary>
+    public static string LastPart(ReadOnlySpan<byte> key)
+    {
+        key = key.TrimEnd((byte)'/');
+        return Format(key[(key.LastIndexOf((byte)'/') + 1)..]);
+    }
 
     /// <summary>Returns a text without a mark, for files and the clipboard.</summary>
     public static string Whole(ReadOnlySpan<byte> key)
@@ -65,15 +72,15 @@ internal static class KeyText
                 continue;
             }
 
-            if (LongKeys.MarkAt(text, i) is { } mark)
+            if (text.AsSpan(i) is [_, '…', ..])
             {
-                if (hasMark || LongKeys.Recall(mark) is not { } key)
+                if (hasMark || LongKeys.MarkAt(text, i) is not { } mark || LongKeys.Recall(mark) is not { } middle)
                 {
-                    problem = $"The shortened name at position {i + 1} is not known. Open its key or folder again.";
+                    problem = $"The shortened name at position {i + 1} is not known. Leave its mark unchanged, or open its key again.";
                     return null;
                 }
 
-                bytes.Write(key.AsSpan(LongKeys.StartOf(key)));
+                bytes.Write(middle.Span);
                 hasMark = true;
                 i += mark.Length;
                 continue;
@@ -118,6 +125,12 @@ internal static class KeyText
         }
 
         return true;
+    }
+
+    private static string Around(ReadOnlySpan<byte> key, string mark)
+    {
+        Range middle = LongKeys.MiddleOf(key);
+        return Whole(key[..middle.Start]) + mark + Whole(key[middle.End..]);
     }
 
     private static void Append(StringBuilder text, Rune rune, ReadOnlySpan<byte> bytes)

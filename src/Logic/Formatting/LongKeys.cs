@@ -7,8 +7,8 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Logic.Formatting;
 
 /// <summary>
-/// A key can have a megabyte, which no row or link may carry. The text of a long key therefore ends with a <em>mark</em>: an escape with
-/// the length and the hash of the rest. A mark is resolved from the keys that pages hold, or else from the store. Thread-safe.
+/// A key can have a megabyte, which no row or link may carry. The text of a long key therefore has a <em>mark</em>: an escape with
+/// the length and the hash of its middle. A mark is resolved from the keys that pages hold, or else from the store. Thread-safe.
 /// </summary>
 internal static partial class LongKeys
 {
@@ -16,50 +16,42 @@ internal static partial class LongKeys
     public const int MaxWholeBytes = 4096;
 
     private const int StartBytes = 256;
+    private const int EndBytes = 128;
     private const int HashBytes = 16;
     private const int ChangesPerRequest = 5000;
 
     /// <summary>The marks of the keys that were shown. An entry lives as long as its key is in use.</summary>
-    private static readonly ConditionalWeakTable<byte[], string> Shown = [];
+    private static readonly ConditionalWeakTable<byte[], Cut> Shown = [];
 
-    /// <summary>The number of bytes before the mark. It splits no character.</summary>
-    public static int StartOf(ReadOnlySpan<byte> key)
+    /// <summary>The bytes of a long key that its mark stands for. Neither end splits a character.</summary>
+    public static Range MiddleOf(ReadOnlySpan<byte> key) => StartOfCharacter(key, StartBytes)..StartOfCharacter(key, key.Length - EndBytes);
+
+    public static string MarkOf(ReadOnlySpan<byte> middle)
     {
-        int length = StartBytes;
-        while (length > StartBytes - 3 && (key[length] & 0xc0) == 0x80)
-        {
-            length--;
-        }
-
-        return length;
+        string hash = Convert.ToHexStringLower(SHA256.HashData(middle), 0, HashBytes);
+        return string.Create(CultureInfo.InvariantCulture, $@"\…({middle.Length}-more-bytes-{hash})");
     }
 
-    public static string MarkOf(ReadOnlySpan<byte> key)
-    {
-        ReadOnlySpan<byte> rest = key[StartOf(key)..];
-        string hash = Convert.ToHexStringLower(SHA256.HashData(rest), 0, HashBytes);
-        return string.Create(CultureInfo.InvariantCulture, $@"\…({rest.Length}-more-bytes-{hash})");
-    }
-
-    /// <summary>Like <see cref="MarkOf"/>. The mark can be resolved as long as the caller keeps this array.</summary>
-    public static string Remember(byte[] key) => Shown.GetValue(key, static key => MarkOf(key));
+    /// <summary>Returns the mark of a long key. It can be resolved as long as the caller keeps this array.</summary>
+    public static string Remember(byte[] key) => Shown.GetValue(key, static key => new Cut(MarkOf(key.AsSpan(MiddleOf(key))), MiddleOf(key))).Mark;
 
     /// <summary>Returns the mark at the start of the text; null if there is none.</summary>
     public static string? MarkAt(string text, int start) => AnchoredMark().Match(text, start) is { Success: true } mark ? mark.Value : null;
 
-    /// <summary>Returns a key in use that has this mark; null if there is none.</summary>
-    public static byte[]? Recall(string mark) => Shown.FirstOrDefault(entry => entry.Value == mark).Key;
+    /// <summary>Returns the bytes that a mark stands for; null if no key in use has it.</summary>
+    public static ReadOnlyMemory<byte>? Recall(string mark) =>
+        Shown.FirstOrDefault(entry => entry.Value.Mark == mark) is ({ } key, var cut) ? key.AsMemory(cut.Middle) : default(ReadOnlyMemory<byte>?);
 
     public static bool HasMark(string text) => AnyMark().IsMatch(text);
 
     /// <summary>
-    /// Finds the key or folder that the mark in a text stands for, with the caller's permissions. Deleted keys are found until they
+    /// Finds the bytes that the mark in a text stands for, with the caller's permissions. Deleted keys are found until they
     /// are compacted. The text can be parsed as long as the caller keeps the result.
     /// </summary>
     /// <param name="text">A text for which <see cref="HasMark"/> holds.</param>
     /// <returns>Null if no key has the mark.</returns>
     /// <exception cref="Shared.Errors.EtcdException">The keys cannot be read.</exception>
-    public static async Task<byte[]?> FindAsync(string text, IChangeLogService changes, CallContext call)
+    public static async Task<ReadOnlyMemory<byte>?> FindAsync(string text, IChangeLogService changes, CallContext call)
     {
         Match mark = AnyMark().Match(text);
         if (Recall(mark.Value) is { } known)
@@ -69,7 +61,7 @@ internal static partial class LongKeys
 
         byte[] start = KeyText.Parse(text[..mark.Index]);
         long length = start.Length + long.Parse(mark.Groups["length"].ValueSpan, CultureInfo.InvariantCulture);
-        ChangesQuery? query = length > MaxWholeBytes ? new ChangesQuery(start, ChangesPerRequest) : null;
+        ChangesQuery? query = new(start, ChangesPerRequest);
 
         // The changes of one key share its memory, so each key is hashed once.
         HashSet<ReadOnlyMemory<byte>> tried = [];
@@ -79,11 +71,11 @@ internal static partial class LongKeys
             foreach (ReadOnlyMemory<byte> key in page.Changes.Select(static change => change.Key).Where(key => key.Length >= length))
             {
                 call.Cancellation.ThrowIfCancellationRequested();
-                if (tried.Add(key) && MarkOf(key.Span[..(int)length]) == mark.Value)
+                if (tried.Add(key) && MarkOf(key.Span[start.Length..(int)length]) == mark.Value)
                 {
-                    byte[] found = key[..(int)length].ToArray();
-                    Remember(found);
-                    return found;
+                    byte[] middle = key[start.Length..(int)length].ToArray();
+                    Shown.Add(middle, new Cut(mark.Value, Range.All));
+                    return middle;
                 }
             }
 
@@ -93,10 +85,23 @@ internal static partial class LongKeys
         return null;
     }
 
+    private static int StartOfCharacter(ReadOnlySpan<byte> key, int at)
+    {
+        int start = at;
+        while (start > at - 3 && (key[start] & 0xc0) == 0x80)
+        {
+            start--;
+        }
+
+        return start;
+    }
+
     [GeneratedRegex(@"\G\\…\([0-9]{1,10}-more-bytes-[0-9a-f]{32}\)")]
     private static partial Regex AnchoredMark();
 
     // An even number of backslashes stands for backslashes of the key.
     [GeneratedRegex(@"\\…(?<=(^|[^\\])(\\\\)*\\…)\((?<length>[0-9]{1,10})-more-bytes-[0-9a-f]{32}\)", RegexOptions.ExplicitCapture)]
     private static partial Regex AnyMark();
+
+    private sealed record Cut(string Mark, Range Middle);
 }

@@ -118,7 +118,7 @@ internal sealed class YamlReader
         }
     }
 
-    private YamlValue ReadValue(ParsingEvent start, int depth)
+    private YamlValue ReadValue(ParsingEvent start, int depth, bool isName = false)
     {
         CountNode();
         RequireDepth(depth);
@@ -130,7 +130,7 @@ internal sealed class YamlReader
         }
 
         // A check of the syntax must not call such a text wrong, because it can be valid YAML.
-        if (_keepsValues && start is Scalar { Style: ScalarStyle.Plain } plain && HasOverlookedColon(plain))
+        if (_keepsValues && start is Scalar { Style: ScalarStyle.Plain } plain && HasOverlookedColon(plain, isName))
         {
             throw new MistakeException(line, "It is uncertain whether a colon here ends a name. Put the name, or the whole text, in quotes.");
         }
@@ -158,10 +158,10 @@ internal sealed class YamlReader
     }
 
     /// <summary>
-    /// The parser overlooks the colon after a word that begins with a star, as in <c>GET *: a</c>, and before a closing bracket. It then
+    /// The parser overlooks the colon after a word that begins with a star, as in <c>GET *: a</c>, and before a closing brace. It then
     /// returns names and values as one text.
     /// </summary>
-    private bool HasOverlookedColon(Scalar plain)
+    private bool HasOverlookedColon(Scalar plain, bool isName)
     {
         // No mapping can begin in the line of its own name.
         if (_bracketLine == 0 && _previous is Scalar name && name.Start.Line == plain.End.Line)
@@ -169,8 +169,10 @@ internal sealed class YamlReader
             return false;
         }
 
-        // The name of "a:: b" ends with a colon.
-        bool endsWithColon = plain.Value.EndsWith(':') && _text.AsSpan((int)plain.End.Index).TrimStart(" \t") is not [':', ..];
+        // The name of "a:: b" ends with a colon, and so does the item of "[::]".
+        bool endsWithColon = (isName || _bracketLine == 0)
+            && plain.Value.EndsWith(':')
+            && _text.AsSpan((int)plain.End.Index).TrimStart(" \t") is not [':', ..];
         return endsWithColon || plain.Value.AsSpan().ContainsAny(ColonsOfNames);
     }
 
@@ -205,7 +207,7 @@ internal sealed class YamlReader
         Dictionary<string, int>? linesOfNames = AllowsRepeats ? null : new(StringComparer.Ordinal);
         for (ParsingEvent next = Next(); next is not MappingEnd; next = Next())
         {
-            YamlValue name = ReadValue(next, depth + 1);
+            YamlValue name = ReadValue(next, depth + 1, isName: true);
             bool isMerge = name is { IsPlain: true, Text: "<<" };
             if (!isMerge && name.Text is { } text && linesOfNames?.TryAdd(text, _line) == false)
             {

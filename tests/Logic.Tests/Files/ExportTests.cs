@@ -83,6 +83,8 @@ public sealed class ExportTests
     [InlineData("a:\n  'b: c:'\n", "a -> b: c:")]
     [InlineData("a: ls *.txt: b\n", "a -> ls *.txt: b")]
     [InlineData("a:\n  http://b:1\n", "a -> http://b:1")]
+    [InlineData("ip: [::]\n", "ip -> [\"::\"]")]
+    [InlineData("a: {ip: ::}\n", "a/ip -> ::")]
     public void Other_colons_are_imported(string yaml, string keys) =>
         Assert.Equal(keys, Told(KeyFiles.Read("a.yaml", Encoding.UTF8.GetBytes(yaml)).Values));
 

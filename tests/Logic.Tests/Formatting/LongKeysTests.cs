@@ -14,16 +14,26 @@ public sealed class LongKeysTests
         Assert.Equal(Encoding.UTF8.GetString(whole), KeyText.Format(whole));
         Assert.Equal(Encoding.UTF8.GetString(whole), KeyText.Format(whole.AsSpan()));
         byte[] cut = Key(4097);
-        Assert.Matches(@"^app/x{252}\\…\(3841-more-bytes-[0-9a-f]{32}\)$", KeyText.Format(cut));
+        Assert.Matches(@"^app/x{252}\\…\(3713-more-bytes-[0-9a-f]{32}\)y{128}$", KeyText.Format(cut));
         Assert.Equal(KeyText.Format(cut), KeyText.Format(cut.AsSpan()));
         Assert.NotEqual(KeyText.Format(cut), KeyText.Format(Key(4097)));
         Assert.Equal(cut, KeyText.Parse(KeyText.Whole(cut)));
     }
 
     [Fact]
+    public void The_last_part_stays_visible_and_names_files()
+    {
+        byte[] key = [.. Key(5000), .. "/alpha"u8];
+        Assert.EndsWith("y/alpha", KeyText.Format(key));
+        Assert.Equal("alpha", KeyText.LastPart(key));
+        Assert.Equal(new string('b', 200), KeyText.LastPart([.. key, .. Encoding.UTF8.GetBytes($"/{new string('b', 200)}//")]));
+    }
+
+    [Fact]
     public void The_cut_splits_no_character()
     {
         Assert.StartsWith("a" + HardValues.Repeat("😀", 63) + @"\…(", KeyText.Format(Encoding.UTF8.GetBytes("a" + HardValues.Repeat("😀", 2000))));
+        Assert.EndsWith(")" + HardValues.Repeat("😀", 32) + "a", KeyText.Format(Encoding.UTF8.GetBytes(HardValues.Repeat("😀", 2000) + "a")));
         Assert.StartsWith(HardValues.Repeat(@"\x80", 253) + @"\…(", KeyText.Format([.. Enumerable.Repeat((byte)0x80, 5000)]));
     }
 
@@ -46,6 +56,8 @@ public sealed class LongKeysTests
         Assert.True(LongKeys.HasMark(text.Replace(@"\…", @"\\\…")));
         Assert.Null(KeyText.TryParse(text, out string? problem));
         Assert.StartsWith("The shortened name at position 257 is not known.", problem);
+        Assert.Null(KeyText.TryParse(text.Replace(")", ""), out string? ofBrokenMark));
+        Assert.Equal(problem, ofBrokenMark);
 
         byte[] lookalike = Encoding.UTF8.GetBytes(text);
         Assert.False(LongKeys.HasMark(KeyText.Format(lookalike)));
@@ -66,7 +78,14 @@ public sealed class LongKeysTests
             store.Put(key[..300], []);
         }
 
-        Task<byte[]?> FindAsync(string text) => LongKeys.FindAsync(text, new FakeChangeLogService(store), CallContext.None);
+        async Task<byte[]?> FindAsync(string text)
+        {
+            ReadOnlyMemory<byte>? middle = await LongKeys.FindAsync(text, new FakeChangeLogService(store), CallContext.None);
+            byte[]? parsed = KeyText.TryParse(text, out _);
+            Assert.Equal(middle is null, parsed is null);
+            return parsed;
+        }
+
         Assert.Equal(key, await FindAsync(KeyText.Format(key.AsSpan())));
         Assert.Equal(key[..8990], await FindAsync(KeyText.Format(key.AsSpan(..8990))));
         Assert.Null(await FindAsync(KeyText.Format(Key(9000).AsSpan())));
@@ -75,7 +94,7 @@ public sealed class LongKeysTests
 
     [Fact]
     public void The_range_of_a_watch_or_a_permission_is_cut() =>
-        Assert.InRange(RangeText.Of(Key(100_000), Key(100_001)).ToString().Length, 600, 700);
+        Assert.InRange(RangeText.Of(Key(100_000), Key(100_001)).ToString().Length, 850, 950);
 
     [Fact]
     public void Names_of_users_are_cut_above_4096_characters_and_their_links_differ()
@@ -87,6 +106,6 @@ public sealed class LongKeysTests
         Assert.NotEqual(NameText.InLink(whole + "a"), NameText.InLink(whole + "b"));
     }
 
-    /// <summary>Each key has another end, because the marks of all tests are remembered.</summary>
-    private static byte[] Key(int length) => Encoding.UTF8.GetBytes("app/".PadRight(length - 32, 'x') + Guid.NewGuid().ToString("N"));
+    /// <summary>Each key has another middle, because the marks of all tests are remembered.</summary>
+    private static byte[] Key(int length) => Encoding.UTF8.GetBytes(("app/".PadRight(length - 300, 'x') + Guid.NewGuid()).PadRight(length, 'y'));
 }

@@ -29,7 +29,7 @@ public sealed class LongKeyPageTests : IAsyncDisposable
         IRenderedComponent<LongKeyGate> page = _context.Render<LongKeyGate>(gate => gate.AddChildContent<KeysPage>());
         page.WaitForAssertion(() => Assert.Equal("first", page.Find("pre.value").TextContent));
         Assert.Equal(KeyText.Whole(first), page.Find("[aria-label='Copy the key']").GetAttribute("data-copy"));
-        Assert.All(page.FindAll("a"), link => Assert.InRange(link.OuterHtml.Length, 1, 3000));
+        Assert.All(page.FindAll("a"), link => Assert.InRange(link.OuterHtml.Length, 1, 4000));
         Assert.Empty(page.FindAll(".key-curl"));
 
         await page.InvokeAsync(() => navigation.NavigateTo(LinkOf(NewKey())));
@@ -65,17 +65,16 @@ public sealed class LongKeyPageTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(4097, 5463)]
-    [InlineData(4098, 400)]
+    [InlineData(4096, 5462)]
+    [InlineData(4097, 500)]
     public void A_long_cursor_is_cut_in_its_link(int bytes, int mostCharacters)
     {
         byte[] cursor = [.. NewKey()[^(bytes - 1)..], 0];
-        byte[] kept = cursor[..^1];
-        KeyText.Format(kept);
+        KeyText.Format(cursor);
         string text = PageCursor.ToLink(PageCursor.Encode(cursor))!;
         Assert.InRange(text.Length, mostCharacters - 100, mostCharacters);
         Assert.Equal(cursor, PageCursor.Decode(PageCursor.FromLink(text)));
-        GC.KeepAlive(kept);
+        GC.KeepAlive(cursor);
     }
 
     [Fact]
@@ -96,5 +95,5 @@ public sealed class LongKeyPageTests : IAsyncDisposable
     /// <summary>As another member would write it: the key is not remembered.</summary>
     private static string LinkOf(byte[] key) => PageLinks.With(PageLinks.Keys, ("prefix", "app/"), ("key", KeyText.Format(key.AsSpan())));
 
-    private static byte[] NewKey() => Encoding.UTF8.GetBytes("app/".PadRight(20_000, 'x') + Guid.NewGuid());
+    private static byte[] NewKey() => Encoding.UTF8.GetBytes(("app/".PadRight(19_000, 'x') + Guid.NewGuid()).PadRight(20_000, 'y'));
 }
