@@ -13,10 +13,23 @@ public sealed record ClusterSummary(
     ClusterHealth Health, string Word, string Statement, string Remark,
     MemberView? Leader, MemberView? Serving, int Voters, int ReachableVoters, int TolerableFailures)
 {
+    /// <summary>Many components of every open page ask about the same view.</summary>
+    private static volatile Computed? _last;
+
     public string Sentence => Remark.Length == 0 ? Statement : $"{Statement} {Remark}";
 
     /// <param name="playground">Knows of a damaged node also after the removal of its member; null outside a playground.</param>
     public static ClusterSummary Of(ClusterView view, PlaygroundView? playground = null)
+    {
+        if (_last is not { } last || !ReferenceEquals(last.View, view) || !ReferenceEquals(last.Playground, playground))
+        {
+            _last = last = new Computed(view, playground, Compute(view, playground));
+        }
+
+        return last.Summary;
+    }
+
+    private static ClusterSummary Compute(ClusterView view, PlaygroundView? playground)
     {
         MemberView? serving = view.FindServing();
         MemberView? leader = view.FindLeader();
@@ -33,6 +46,8 @@ public sealed record ClusterSummary(
         Health == ClusterHealth.Healthy && findings.FirstOrDefault(finding => finding.Level == FindingLevel.Error) is { } error
             ? this with { Health = ClusterHealth.Degraded, Word = "Degraded", Statement = $"{error.Title}.", Remark = "" }
             : this;
+
+    private sealed record Computed(ClusterView View, PlaygroundView? Playground, ClusterSummary Summary);
 
     private static (ClusterHealth Health, string Word, string Statement, string Remark) Assess(
         ClusterView view, PlaygroundView? playground, MemberView? leader, int voters, int reachable, int tolerableFailures)

@@ -31,7 +31,7 @@ internal sealed class ChangeLister(MvccStore store)
         var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last);
         var selector = new ChangeSelector(store, query, newest);
         var leaves = new NewestLeaves(store, Math.Min(last, query.Before?.Revision ?? last));
-        foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? KeysOf(query)).Intervals)
+        foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? LastKeysOf(query, current) ?? KeysOf(query)).Intervals)
         {
             ReadOnlyMemory<byte> firstKey = begin.Span.SequenceCompareTo(query.FirstKey.Span) < 0 ? query.FirstKey : begin;
             leaves.Add(new IndexRange(firstKey.ToArray(), EarlierEnd(end, query.EndKey)?.ToArray()));
@@ -120,6 +120,10 @@ internal sealed class ChangeLister(MvccStore store)
     /// <summary>A compaction may have deleted the other records of the revision, so it is checked after the read.</summary>
     private bool IsAlone(ChangePlace place) =>
         place.Ordinal == 0 && !store.Store.TryRead(new Revision(place.Revision, 1), out _) && place.Revision > store.CompactedRevision;
+
+    /// <summary>Only for the Overview's query, which has no filter and no next page: a compaction meanwhile can end its list too early.</summary>
+    private IntervalSet? LastKeysOf(ChangesQuery query, long current) =>
+        query == new ChangesQuery(default, query.Limit) { DetectsBusyKeys = true } ? LastChangedKeys.Find(store, current, query.Limit + 1) : null;
 
     private static IntervalSet KeysOf(ChangesQuery query)
     {
