@@ -40,11 +40,13 @@
     }
   }
 
-  // The node holds the list still while a field is open. The state is read late, so that the step from one field to the next leaves no gap.
+  const holdsList = () => open !== null && (document.hasFocus() || open.field.value !== open.firstText);
+
+  // The node holds the list still while a field is in use. The state is read late, so that the step from one field to the next leaves no gap.
   async function report() {
     try {
       const page = await node();
-      await page.invokeMethodAsync("SetFieldOpen", open !== null);
+      await page.invokeMethodAsync("SetFieldOpen", holdsList());
     } catch { /* The page was left. */ }
   }
 
@@ -136,6 +138,10 @@
     if (open && !open.form.contains(target) && open.field.value === open.firstText) {
       close("Keep");
     }
+  }
+
+  for (const type of ["blur", "focus"]) {
+    window.addEventListener(type, () => open && report());
   }
 
   // The field loses the focus when the node moves its row, and closes when the node removes the row.

@@ -58,6 +58,26 @@ public sealed class FindingNoticesTests : IAsyncDisposable
         Assert.Empty(notices.FindAll(".news__item"));
     }
 
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public void The_notice_of_a_missing_member_shows_its_current_first_step()
+    {
+        IRenderedComponent<FindingNotices> notices = _context.Open<FindingNotices>("/ui/keys");
+        LoseLink(new LinkView { MemberId = 2, IsPortClosed = true });
+        Wait(notices, () => Assert.Equal("Start infra1.", Text(notices.Find(".news__step"))));
+        LoseLink(new LinkView { MemberId = 2, Rejection = "another cluster" });
+        Wait(notices, () => Assert.StartsWith("Read in the log", Text(notices.Find(".news__step")), StringComparison.Ordinal));
+
+        void LoseLink(LinkView link) => _context.Observer.Publish(_context.Observer.Current with
+        {
+            Members = [.. _context.Observer.Current.Members.Select(member => member with
+            {
+                Reachable = member.MemberId != link.MemberId,
+                Links = [.. member.Links.Where(other => other.MemberId != link.MemberId), link],
+            })],
+        });
+    }
+
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
     [InlineData("/ui/keys", 3)]

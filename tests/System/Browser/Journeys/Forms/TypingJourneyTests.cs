@@ -83,6 +83,31 @@ public sealed class TypingJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".keys__foot")).ToContainTextAsync(hasTyped ? "Paused while you edit a value." : "2 keys");
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_field_in_a_window_without_the_focus_holds_the_list_only_with_typed_text(bool hasTyped)
+    {
+        await using RealNode node = await RealNode.StartAsync();
+        await node.PutAsync("url", "old");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        IPage page = window.Page;
+        await window.ShowAsync("/ui/keys");
+        await page.Locator("[data-key=url] [data-revision]").ClickAsync();
+        await page.Mouse.MoveAsync(0, 0);
+        await page.Keyboard.TypeAsync(hasTyped ? "new" : "");
+
+        await SwitchWindowAsync(page, hasFocus: false);
+        await node.PutAsync("later", "1");
+        ILocator foot = page.Locator(".keys__foot");
+        await Expect(foot).ToContainTextAsync(hasTyped ? "Paused while you edit a value." : "2 keys");
+        await Expect(page.Locator(".rowedit__input")).ToHaveCountAsync(1);
+
+        await SwitchWindowAsync(page, hasFocus: true);
+        await node.PutAsync("last", "1");
+        await Expect(foot).ToContainTextAsync("Paused while you edit a value.");
+    }
+
     [Fact]
     public async Task The_rest_of_a_text_whose_row_has_vanished_is_no_shortcut()
     {
@@ -102,6 +127,18 @@ public sealed class TypingJourneyTests(ChromiumFixture chromium)
         await page.Keyboard.PressAsync("/");
         await Expect(page.Locator("#keys-search")).ToBeFocusedAsync();
     }
+
+    // An automated browser always reports the focus. The last call returns after the node has handled the field's report.
+    private static Task SwitchWindowAsync(IPage page, bool hasFocus) => page.EvaluateAsync(
+        """
+        async hasFocus => {
+          document.hasFocus = () => hasFocus;
+          window.dispatchEvent(new Event(hasFocus ? "focus" : "blur"));
+          await new Promise(resolve => setTimeout(resolve));
+          await (await document.getElementById("rowedit-note").webetcdNode).invokeMethodAsync("Keep", "", "", "");
+        }
+        """,
+        hasFocus);
 
     private async Task<CutPage> EditRowAsync(RealNode node)
     {
