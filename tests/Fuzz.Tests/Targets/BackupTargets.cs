@@ -82,6 +82,7 @@ internal static class BackupTargets
         IEnumerable<KeyValuePair<byte[], byte[]>> history = Enumerable.Range(2, 4).Select(revision => KeyValuePair.Create(
             BackupSchema.EncodeRevision(new Revision(revision, 0), isTombstone: revision == 5),
             new KeyValue { Key = ByteString.CopyFrom(97), ModRevision = revision, Value = ByteString.CopyFrom(new byte[revision == 3 ? 5000 : 1]) }.ToByteArray()));
+        byte[] origins = [.. Number(1, 2), .. Number(3, 2), .. Number(5, 1), .. Message(6), .. Text(7, "\0")];
         void AddBuckets(BoltFileWriter writer)
         {
             writer.WriteBucket(BackupSchema.Alarm, [new([.. Number(1, 1), .. Number(2, 1)], [])]);
@@ -95,7 +96,7 @@ internal static class BackupTargets
             writer.WriteBucket(BackupSchema.MembersRemoved, [Row("2", [1])]);
             writer.WriteBucket(BackupSchema.Meta, [Row(BackupSchema.FinishedCompact, BackupSchema.EncodeRevision(new Revision(2, 0)))]);
             writer.WriteBucket(BackupSchema.Limits, [Row("a/", Text(1, "a/"))]);
-            writer.WriteBucket(BackupSchema.Origins, [new(BackupSchema.EncodeNumber(0), Number(1, 2))]);
+            writer.WriteBucket(BackupSchema.Origins, [new(BackupSchema.EncodeNumber(0), origins)]);
         }
 
         using MemoryStream file = new();
