@@ -85,6 +85,10 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
         }
     }
 
+    /// <summary>A rejected member has just been started in vain, so its finding shows all steps instead of another start.</summary>
+    public Finding Explain(Finding finding) =>
+        finding.MembersToStart.Any(_rejectedDirectories.ContainsKey) ? finding with { FirstStep = null } : finding;
+
     /// <summary>A directory that has followed a leader belongs to another founding, and may be the one with the real data.</summary>
     private static Finding FindingOf(MemberRecord member, DirectoryClaim claim)
     {

@@ -91,6 +91,23 @@ public sealed class MemberDirectoriesTests : IDisposable
         Assert.Empty(_directories.FindProblems());
     }
 
+    [Theory]
+    [InlineData(2UL, null)]
+    [InlineData(3UL, "Start it.")]
+    public void The_first_step_does_not_start_a_rejected_member(ulong missing, string? firstStep)
+    {
+        Add(2);
+        Announce(2, 5);
+        _directories.Admit(2, New(6));
+        Finding finding = new(FindingLevel.Warning, FindingCodes.MemberUnreachable, "", "", "")
+        {
+            FirstStep = "Start it.",
+            MembersToStart = [missing],
+        };
+
+        Assert.Equal(firstStep, _directories.Explain(finding).FirstStep);
+    }
+
     [Fact]
     public void A_member_of_another_founding_is_not_told_to_start_empty()
     {
