@@ -4,7 +4,8 @@ namespace WebEtcd.Node.Backups;
 /// The growing pauses with which a command waits for a storage service that restarts. All files of the command share them, or a service
 /// that is down would cost a minute for each file. Thread-safe.
 /// </summary>
-internal sealed class DownloadPauses
+/// <param name="remarks">Gets one line before the first pause, so that a mistyped endpoint does not look like a hang.</param>
+internal sealed class DownloadPauses(TextWriter remarks)
 {
     public static readonly TimeSpan MaxTotal = TimeSpan.FromMinutes(1);
 
@@ -13,12 +14,19 @@ internal sealed class DownloadPauses
 
     private readonly Lock _gate = new();
     private TimeSpan _total;
+    private bool _hasRemarked;
 
     /// <summary>Returns the next pause; null if the time is used up.</summary>
-    public TimeSpan? Take()
+    public TimeSpan? Take(IOException cause)
     {
         lock (_gate)
         {
+            if (!_hasRemarked)
+            {
+                _hasRemarked = true;
+                remarks.WriteLine($"Trying again for up to a minute: {cause.Message}");
+            }
+
             // Each pause is as long as all before it, plus the shortest.
             TimeSpan pause = new[] { _total + Shortest, Longest, MaxTotal - _total }.Min();
             _total += pause;

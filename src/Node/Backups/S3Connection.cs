@@ -149,7 +149,8 @@ internal sealed record S3Settings(Uri? Endpoint, string? Region)
     /// <summary>Null for a running member, whose jobs repeat a failed read by themselves.</summary>
     public DownloadPauses? Pauses { get; init; }
 
-    public static S3Settings ForCommand(Uri? endpoint = null, string? region = null) => new(endpoint, region) { Pauses = new DownloadPauses() };
+    public static S3Settings ForCommand(Uri? endpoint = null, string? region = null) =>
+        new(endpoint, region) { Pauses = new DownloadPauses(Console.Error) };
 }
 
 /// <summary>A bucket, and a folder or file in it: <c>s3://bucket/folder</c>.</summary>

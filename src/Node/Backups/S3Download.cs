@@ -102,7 +102,7 @@ internal sealed class S3Download : ForwardStream
             return ++_silentRequests < MaxSilentRequests;
         }
 
-        if (_failedAttempts > 0 && trouble == S3Trouble.Outage && _calls.Settings.Pauses?.Take() is { } pause)
+        if (_failedAttempts > 0 && trouble == S3Trouble.Outage && _calls.Settings.Pauses?.Take(error) is { } pause)
         {
             await Task.Delay(pause, _calls.Settings.Time, cancellation);
             return true;

@@ -147,6 +147,7 @@ public sealed class S3TransferTests : IDisposable
         _requestCount = 0;
         await Assert.ThrowsAsync<IOException>(() => DownloadAsync(place));
         Assert.Equal((12, S3Download.MaxAttempts), (pauses.Seconds.Count, _requestCount));
+        Assert.Matches(@"\ATrying again for up to a minute: .+\n\z", pauses.Remarks.ToString());
     }
 
     [Fact]
@@ -189,6 +190,7 @@ public sealed class S3TransferTests : IDisposable
 
         await Assert.ThrowsAsync<IOException>(() => DownloadAsync(OpenForCommand(pauses)));
         Assert.Empty(pauses.Seconds);
+        Assert.Empty(pauses.Remarks.ToString());
     }
 
     [Fact]
@@ -290,7 +292,7 @@ public sealed class S3TransferTests : IDisposable
         _place.SaveAsync("a.db", new ReadOnlyMemory<byte>[] { new byte[LargeBytes] }.ToAsyncEnumerable(), check: null, Cancellation);
 
     private IBackupPlace OpenForCommand(PauseLog pauses) =>
-        BackupPlaces.Open("s3://bucket/f", S3Settings.ForCommand(new Uri(_server.Url)) with { Time = pauses });
+        BackupPlaces.Open("s3://bucket/f", new S3Settings(new Uri(_server.Url), null) { Time = pauses, Pauses = new(pauses.Remarks) });
 
     private Task<byte[]> DownloadAsync() => DownloadAsync(_place);
 
@@ -306,6 +308,8 @@ public sealed class S3TransferTests : IDisposable
     private sealed class PauseLog : TimeProvider
     {
         public List<double> Seconds { get; } = [];
+
+        public StringWriter Remarks { get; } = new();
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
