@@ -129,7 +129,7 @@ public sealed class TypingJourneyTests(ChromiumFixture chromium)
     }
 
     // An automated browser always reports the focus. The last call returns after the node has handled the field's report.
-    private static Task SwitchWindowAsync(IPage page, bool hasFocus) => page.EvaluateAsync(
+    private static async Task SwitchWindowAsync(IPage page, bool hasFocus) => await page.EvaluateAsync(
         """
         async hasFocus => {
           document.hasFocus = () => hasFocus;
