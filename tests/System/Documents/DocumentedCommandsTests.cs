@@ -10,6 +10,16 @@ public sealed class DocumentedCommandsTests
 {
     private const string Node = "webetcd &\nhealthy 2379\n";
     private const string NodeWithKey = Node + "etcdctl put /config/greeting hello\n";
+
+    // A member serves a moment before its findings know the others.
+    private const string SettledPlayground = """
+        webetcd playground &
+        for port in 2379 22379 32379; do
+          until curl --silent localhost:$port/api/v1/findings | grep -q '3 of 3 members.*led in term'; do sleep 0.25; done
+        done
+
+        """;
+
     private const string RunWithFlags = "dotnet run --project src/Node -- --name n1";
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(8);
 
@@ -26,7 +36,7 @@ public sealed class DocumentedCommandsTests
         ("docs/dashboard.md", "curl -X PUT", Node),
         ("docs/monitoring.md", "curl 'localhost", NodeWithKey),
         ("docs/monitoring.md", "curl -X PUT", Node),
-        ("docs/monitoring.md", "webetcd doctor", "webetcd playground &\nhealthy 2379\nhealthy 22379\n"),
+        ("docs/monitoring.md", "webetcd doctor", SettledPlayground),
         ("docs/monitoring.md", "webetcd --enable-distributed-tracing", ""),
         ("docs/reference/members.md", "CLUSTER=", ""),
         ("docs/reference/memory.md", "webetcd --memory-limit", ""),
