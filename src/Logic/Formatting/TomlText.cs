@@ -48,12 +48,16 @@ internal static partial class TomlText
     /// <summary>Returns the first syntax error; null for valid TOML, and for a text that is too long to check.</summary>
     public static TextProblem? Check(string text)
     {
+        if (text.Length > 2 * MaxBytes)
+        {
+            return null;
+        }
+
         try
         {
-            DiagnosticMessage? error = text.Length > 2 * MaxBytes
-                ? null
-                : ValueTrees.Toml(text).Diagnostics.FirstOrDefault(message => message.Kind == DiagnosticMessageKind.Error);
-            return error is null ? null : new TextProblem(error.Span.Start.Line + 1, error.Message);
+            DocumentSyntax document = ValueTrees.Toml(text);
+            DiagnosticMessage? error = document.Diagnostics.FirstOrDefault(message => message.Kind == DiagnosticMessageKind.Error);
+            return error is null ? TomlNames.FindRepeated(document) : new TextProblem(error.Span.Start.Line + 1, error.Message);
         }
         catch (TomlException error)
         {

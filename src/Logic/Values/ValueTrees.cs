@@ -21,6 +21,13 @@ internal static class ValueTrees
     /// <summary>A node with its entry in its parent. A field has two tokens.</summary>
     private const int NodeBytesPerToken = 56;
     private const int TomlBytesPerCharacter = 200;
+    private const int TomlStepCharacters = 32 * 1024;
+
+    /// <summary>Cutting valid TOML causes a few mistakes for each of its 64 levels at most.</summary>
+    private const int MaxMistakesOfCut = 1000;
+
+    /// <summary>The parser throws if the text ends within an escape.</summary>
+    private const string EndOfCutEscape = "00000000";
 
     /// <summary>A Kubernetes object can embed thousands of values that are not JSON.</summary>
     private const int StepsPerException = 2000;
@@ -61,11 +68,23 @@ internal static class ValueTrees
         }
     }
 
-    /// <summary>Parses a text whose length the caller has limited. The parser limits its depth by itself.</summary>
+    /// <summary>Parses a text whose length the caller has limited. The parser limits its depth, and leaves repeated names to the caller.</summary>
+    /// <returns>Only the beginning of a text that has many mistakes.</returns>
     public static DocumentSyntax Toml(string text)
     {
         ValueBudget.Hold((long)text.Length * TomlBytesPerCharacter);
-        return SyntaxParser.Parse(text);
+
+        // The parser continues after a mistake, and its messages can take 800 bytes for each character. So it reads growing parts.
+        for (int length = TomlStepCharacters; length < text.Length; length += TomlStepCharacters)
+        {
+            DocumentSyntax start = SyntaxParser.Parse(string.Concat(text.AsSpan(0, length), EndOfCutEscape), validate: false);
+            if (start.Diagnostics.Count > MaxMistakesOfCut)
+            {
+                return start;
+            }
+        }
+
+        return SyntaxParser.Parse(text, validate: false);
     }
 
     /// <summary>Whether the current name or string has no escape for half of a character.</summary>

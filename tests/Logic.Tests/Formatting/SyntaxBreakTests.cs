@@ -43,6 +43,32 @@ public sealed class SyntaxBreakTests
         Assert.NotNull(DraftCheck.Of("a = " + string.Concat(Enumerable.Repeat(opening, 40_000)), ValueFormat.Toml));
 
     [Fact]
+    public void Long_toml_is_checked_whole_wherever_its_first_part_ends()
+    {
+        string deep = string.Concat(Enumerable.Repeat("{a=", 60)) + "1" + new string('}', 60);
+        string entries = $"b = \"\\\\\\U0001F600😀\"\nc = {deep}\n";
+        for (int inFirstPart = 0; inFirstPart <= entries.Length; inFirstPart++)
+        {
+            string text = "#".PadRight((32 * 1024) - inFirstPart - 1) + "\n" + entries;
+            Assert.Null(DraftCheck.Of(text, ValueFormat.Toml));
+            Assert.Equal(4, DraftCheck.Of(text + "b = 1", ValueFormat.Toml)?.Line);
+        }
+    }
+
+    [Theory]
+    [InlineData("'''", "= \\ [ \"\n", "'''")]
+    [InlineData("\"\"\"", "= \\\\ [ '\n", "\"\"\"")]
+    [InlineData("[", "{b=1},\n", "]")]
+    public void One_toml_value_may_span_several_parts(string start, string line, string end) =>
+        Assert.Null(DraftCheck.Of($"a = {start}{string.Concat(Enumerable.Repeat(line, 10_000))}{end}\n", ValueFormat.Toml));
+
+    [Theory]
+    [InlineData(10)]
+    [InlineData(40_000)]
+    public void The_first_of_many_toml_mistakes_is_named(int count) =>
+        Assert.Equal(2, DraftCheck.Of("a = 1\n" + string.Concat(Enumerable.Repeat("=\n", count)), ValueFormat.Toml)?.Line);
+
+    [Fact]
     public void No_damaged_toml_makes_the_check_fail()
     {
         const string Valid = "# c\n[a.b]\nx = [1, 2.5e3, { y = \"z\\u00e9\" }]\nt = 2030-01-31T14:00:00Z\n[[c]]\ns = '''\nq'''\nh = 0xff\n";

@@ -49,6 +49,9 @@ public static class HardValues
         ["long-escaped-name"] = version => Utf8($$"""{"needle\n{{Repeat("key ", 350_000)}}":{{version}}}"""),
         ["deep-xml"] = version => Utf8(Repeat("<a>", 35_000) + "needle" + version + Repeat("</a>", 35_000)),
         ["open-escape"] = version => Utf8($"needle = {version}\nb = 2\ndir: \"C:\\"),
+        ["repeated-toml-key"] = version => Utf8($"needle = \"{version}{Repeat("x", 32_000)}\"\n{Repeat("needle=1\n", 3000)}b = [\n\": \"]\n"),
+        ["long-toml-header"] = version => Utf8(
+            $"[{Repeat("a.", 16_383)}a]\nneedle = {version}\n{List(3500, i => $"k{i}=1").Replace(',', '\n')}\nb = [\n\": \"]\n"),
         ["repeated-name"] = version => Utf8($"{Resource}\"spec\":{{\"a\":1,\"a\":{version}}}}}"),
         ["half-emoji"] = version => Utf8($"{Resource}\"spec\":\"{version}\\ud83d\"}}"),
         ["latin-1"] = version => Encoding.Latin1.GetBytes($"{Resource}\"spec\":\"{version}é\"}}"),
