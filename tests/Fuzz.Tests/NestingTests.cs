@@ -48,6 +48,19 @@ public sealed class NestingTests
         ["transactions in protobuf"] = (Transactions, [ApiTargets.GrpcFrames]),
     };
 
+    /// <summary>Texts that are short enough for the TOML check. A library would spend much memory on each of their many short parts.</summary>
+    private static readonly Dictionary<string, string> Repetitions = new()
+    {
+        ["a repeated TOML key"] = $"a=\"{Times("x", 32_000)}\"\n{Times("a=1\n", 8000)}",
+        ["a repeated TOML table"] = $"[a]\nb=\"{Times("x", 32_000)}\"\n{Times("[a]\n", 8000)}",
+        ["TOML keys below a long header"] = $"[{Times("a.", 16_383)}a]\n{Numbered("k#=1\n", 4000)}",
+        ["TOML keys after many items"] = $"a=[{Times("1,", 16_382)}{{{Numbered("k#=1,", 4000)}z=1}}]\n",
+        ["TOML with a mistake in each character"] = $"a=[{Times("{", 128_000)}\n",
+        ["YAML tags with a long prefix"] = $"%TAG ! !{Times("x", 30_000)}\n---\nk:\n{Times("- !a 1\n", 5000)}",
+    };
+
+    public static TheoryData<string> NamesOfRepetitions => [.. Repetitions.Keys];
+
     public static TheoryData<string> Names => [.. Constructs.Keys];
 
     [Theory]
@@ -63,6 +76,15 @@ public sealed class NestingTests
         {
             Parse(name, depth, width);
         }
+    }
+
+    [Theory]
+    [MemberData(nameof(NamesOfRepetitions))]
+    public void Many_short_parts_take_little_memory(string name)
+    {
+        byte[] input = Encoding.UTF8.GetBytes(Repetitions[name]);
+        ValueTargets.View(input);
+        FileTargets.Import(input);
     }
 
     private static void Parse(string name, int depth, int width)
@@ -105,6 +127,9 @@ public sealed class NestingTests
         [.. Enumerable.Repeat((byte)0x7B, depth), .. Enumerable.Repeat(Number(1, 1), width).SelectMany(field => field), .. Enumerable.Repeat((byte)0x7C, depth)];
 
     private static byte[] Wrapped(byte[] core, int depth, Func<byte[], byte[]> wrap) => Enumerable.Range(0, depth).Aggregate(core, (inner, _) => wrap(inner));
+
+    private static string Numbered(string text, int count) =>
+        string.Concat(Enumerable.Range(0, count).Select(number => text.Replace("#", $"{number}", StringComparison.Ordinal)));
 
     private static string Times(string text, int count) => new StringBuilder().Insert(0, text, count).ToString();
 }

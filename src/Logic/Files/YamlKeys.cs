@@ -15,6 +15,9 @@ internal static partial class YamlKeys
     private const int MaxNameCharacters = 1024;
     private const int MaxNameBytes = 1000;
 
+    /// <summary>The other half is for the indentation of the folders.</summary>
+    private const int MaxSpacesOfBlock = ExactYamlScanner.MaxLeadingSpaces / 2;
+
     /// <exception cref="InvalidDataException">A name is too long for YAML.</exception>
     public static Action<ExportText> WriterOf(IReadOnlyList<NamedValue> values)
     {
@@ -64,9 +67,12 @@ internal static partial class YamlKeys
         return written.Length <= MaxNameCharacters ? written : throw NameTooLong();
     }
 
-    /// <summary>YamlDotNet refuses a block that begins with a line of two or more spaces.</summary>
-    private static bool IsBlock(string text) =>
-        YamlScalar.IsBlock(text) && !(text.StartsWith("  ", StringComparison.Ordinal) && text.AsSpan().TrimStart(' ') is ['\n', ..]);
+    /// <summary>YamlDotNet refuses a block that begins with a line of two or more spaces, and misreads one that begins with very many.</summary>
+    private static bool IsBlock(string text)
+    {
+        int spaces = text.AsSpan().IndexOfAnyExcept(' ');
+        return YamlScalar.IsBlock(text) && spaces <= MaxSpacesOfBlock && !(spaces >= 2 && text[spaces] == '\n');
+    }
 
     private static InvalidDataException NameTooLong() =>
         new($"A name takes more than {MaxNameBytes} bytes, which YAML does not allow. Choose another format.");

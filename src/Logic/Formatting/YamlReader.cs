@@ -25,7 +25,7 @@ internal sealed class YamlReader
     private readonly bool _keepsValues;
     private readonly Dictionary<AnchorName, YamlValue> _anchors = [];
     private long _nodesLeft;
-    private long _aliasBytesLeft;
+    private long _expandedBytesLeft;
     private int _line = 1;
     private ParsingEvent? _previous;
 
@@ -35,10 +35,12 @@ internal sealed class YamlReader
     private YamlReader(string text, long mostBytes, bool keepsValues)
     {
         _text = text;
-        _parser = new Parser(new StringReader(text));
+
+        // A check of the syntax must not call valid YAML wrong.
+        _parser = new Parser(keepsValues ? new ExactYamlScanner(text) : new Scanner(new StringReader(text)));
         _keepsValues = keepsValues;
         _nodesLeft = mostBytes / BytesPerNode;
-        _aliasBytesLeft = mostBytes;
+        _expandedBytesLeft = mostBytes;
     }
 
     private bool AllowsRepeats { get; init; } = true;
@@ -52,7 +54,7 @@ internal sealed class YamlReader
         return reader.TryReadDocuments(text, out _, out TextProblem? problem) ? null : problem;
     }
 
-    /// <param name="mostBytes">Limits the number of nodes, and the size of what the aliases stand for.</param>
+    /// <param name="mostBytes">Limits the number of nodes, and the size of what the aliases and tags stand for.</param>
     public static bool TryRead(string text, int mostBytes, out List<YamlValue> documents, [NotNullWhen(false)] out TextProblem? problem) =>
         new YamlReader(text, mostBytes, keepsValues: true).TryReadDocuments(text, out documents, out problem);
 
@@ -122,6 +124,9 @@ internal sealed class YamlReader
     {
         CountNode();
         RequireDepth(depth);
+
+        // The parser repeats the prefix of a %TAG directive in each tag.
+        CountExpanded((start is NodeEvent node ? TagOf(node)?.Length : null) ?? 0, "tags");
         int line = _line;
         int outerBracketLine = _bracketLine;
         if (start is MappingStart { Style: MappingStyle.Flow } or SequenceStart { Style: SequenceStyle.Flow })
@@ -181,8 +186,8 @@ internal sealed class YamlReader
         YamlValue value = _anchors.GetValueOrDefault(alias.Value)
             ?? throw new MistakeException(_line, $"*{alias.Value} is not defined above this line. Put a value that begins with * in quotes.");
         RequireDepth(depth + value.Height);
-        _aliasBytesLeft -= _keepsValues ? value.Bytes : 0;
-        return _aliasBytesLeft >= 0 ? value : throw new MistakeException(_line, "The text is too large when its aliases are expanded.");
+        CountExpanded(_keepsValues ? value.Bytes : 0, "aliases");
+        return value;
     }
 
     private YamlValue ReadList(SequenceStart start, int line, int depth)
@@ -273,6 +278,15 @@ internal sealed class YamlReader
         if (--_nodesLeft < 0)
         {
             throw new MistakeException(_line, "The text has too many names and list items.");
+        }
+    }
+
+    private void CountExpanded(long bytes, string what)
+    {
+        _expandedBytesLeft -= bytes;
+        if (_expandedBytesLeft < 0)
+        {
+            throw new MistakeException(_line, $"The text is too large when its {what} are expanded.");
         }
     }
 

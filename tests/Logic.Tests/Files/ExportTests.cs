@@ -68,6 +68,12 @@ public sealed class ExportTests
     [InlineData("jobs:\n-\n- a *: b\n", 3)]
     [InlineData("jobs: {a *: b}\n", 1)]
     [InlineData("jobs: {a: b, c:}\n", 1)]
+    [InlineData("hosts: ['localhost', ::1]\n", 1)]
+    [InlineData("a: 1\nports: [\"x\", :8080]\n", 2)]
+    [InlineData("ports: [80]\n'listen': :8080\n", 2)]
+    [InlineData("ports: [80]\n'listen': &a :8080\n", 2)]
+    [InlineData("a:\n- [80]\n- :b\n", 3)]
+    [InlineData("'a': [&b :c]\n", 1)]
     public void YAML_with_an_overlooked_colon_is_refused_by_the_import(string yaml, int line)
     {
         InvalidDataException error = Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.yaml", Encoding.UTF8.GetBytes(yaml)));
@@ -85,8 +91,52 @@ public sealed class ExportTests
     [InlineData("a:\n  http://b:1\n", "a -> http://b:1")]
     [InlineData("ip: [::]\n", "ip -> [\"::\"]")]
     [InlineData("a: {ip: ::}\n", "a/ip -> ::")]
+    [InlineData("a: [x, ::1]\n", "a -> [\"x\",\"::1\"]")]
+    [InlineData("a: ['x', '::1']\n", "a -> [\"x\",\"::1\"]")]
+    [InlineData("a: [1]\nb: :80\n", "a -> [1]\nb -> :80")]
+    [InlineData("a: {\"b\":1,'c' :x}\n", "a/b -> 1\na/c -> x")]
+    [InlineData(":a: :b\n", ":a -> :b")]
     public void Other_colons_are_imported(string yaml, string keys) =>
         Assert.Equal(keys, Told(KeyFiles.Read("a.yaml", Encoding.UTF8.GetBytes(yaml)).Values));
+
+    [Theory]
+    [InlineData(512, true)]
+    [InlineData(513, false)]
+    [InlineData(2100, false)]
+    public void A_value_with_many_leading_spaces_survives_YAML(int spaces, bool isBlock)
+    {
+        string deepName = string.Concat(Enumerable.Repeat("a/", 200)) + "b";
+        NamedValue[] values = Keys([deepName, "c"], new string(' ', spaces) + "x\n" + new string('y', 2000));
+        Assert.Equal(isBlock, TextOf(KeyFileFormat.Yaml, values).Contains('|'));
+        Assert.Equal(Told(values), Told(KeyFiles.Read("", KeyFiles.Write(KeyFileFormat.Yaml, values)).Values));
+    }
+
+    [Theory]
+    [InlineData("\n")]
+    [InlineData("\r\n")]
+    [InlineData("\r")]
+    public void A_block_is_refused_if_its_spaces_overflow_the_scanner(string lineEnd)
+    {
+        string second = new('y', 3000);
+        for (int before = 0; before < 2048; before += 31)
+        {
+            KeyFile Read(int spaces) => KeyFiles.Read(
+                "a.yaml", Encoding.UTF8.GetBytes($"#{new string('c', before)}\na: |1-{lineEnd}{new string(' ', spaces)}x\n {second}\n"));
+            Assert.Equal($"a -> {new string(' ', 1023)}x\\n{second}", Told(Read(1024).Values));
+            Assert.Matches("^Line 2 .* spaces in quotes", Assert.Throws<InvalidDataException>(() => Read(1025)).Message);
+        }
+    }
+
+    [Fact]
+    public void Tags_count_with_their_prefix()
+    {
+        // Each tag has 1,000 characters.
+        string yaml = $"%TAG ! !{new string('x', 998)}\n---\n[!a 1, !a 2]\n";
+        Assert.True(YamlReader.TryRead(yaml, 2000, out _, out _));
+        Assert.False(YamlReader.TryRead(yaml, 1999, out _, out TextProblem? problem));
+        Assert.Equal(new TextProblem(3, "The text is too large when its tags are expanded."), problem);
+        Assert.Null(YamlReader.Check(yaml));
+    }
 
     [Theory]
     [InlineData(KeyFileFormat.Json)]
