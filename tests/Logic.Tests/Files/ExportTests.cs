@@ -120,8 +120,7 @@ public sealed class ExportTests
         string second = new('y', 3000);
         for (int before = 0; before < 2048; before += 31)
         {
-            KeyFile Read(int spaces) => KeyFiles.Read(
-                "a.yaml", Encoding.UTF8.GetBytes($"#{new string('c', before)}\na: |1-{lineEnd}{new string(' ', spaces)}x\n {second}\n"));
+            KeyFile Read(int spaces) => YamlKeys.Read($"#{new string('c', before)}\na: |1-{lineEnd}{new string(' ', spaces)}x\n {second}\n", 1 << 20);
             Assert.Equal($"a -> {new string(' ', 1023)}x\\n{second}", Told(Read(1024).Values));
             Assert.Matches("^Line 2 .* spaces in quotes", Assert.Throws<InvalidDataException>(() => Read(1025)).Message);
         }
