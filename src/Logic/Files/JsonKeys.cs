@@ -82,7 +82,7 @@ internal static class JsonKeys
             }
             else
             {
-                AddEntries(file, [], document.RootElement);
+                AddEntries(file, document.RootElement);
             }
 
             return file;
@@ -120,14 +120,18 @@ internal static class JsonKeys
 #pragma warning restore RS0030
     }
 
-    private static void AddEntries(KeyFile file, byte[] folder, JsonElement element)
+    private static void AddEntries(KeyFile file, JsonElement element)
     {
         foreach (JsonProperty property in element.EnumerateObject())
         {
-            byte[] name = file.Join(folder, BinaryText.Parse(property.Name));
+            byte[] name = BinaryText.Parse(property.Name);
             switch (property.Value.ValueKind)
             {
-                case JsonValueKind.Object: AddEntries(file, [.. name, (byte)'/'], property.Value); break;
+                case JsonValueKind.Object:
+                    file.EnterFolder(name);
+                    AddEntries(file, property.Value);
+                    file.LeaveFolder();
+                    break;
                 case JsonValueKind.String: file.Add(name, BinaryText.Parse(property.Value.GetString()!)); break;
                 case JsonValueKind.Null: file.Add(name, null); break;
                 // Lists are stored as one value, in JSON.

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json.Nodes;
 using WebEtcd.Logic.Formatting;
@@ -22,8 +23,11 @@ internal sealed class KeyFile(int mostBytes)
     public const string Formats = "An import reads an object in JSON or YAML, .env, .properties and zip.";
 
     private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
+
+    // All levels share one path, because a copy for each would multiply a long name by the depth.
+    private readonly List<byte> _folder = [];
+    private readonly Stack<int> _outerLengths = [];
     private long _bytes;
-    private long _joinedBytes;
 
     public int Count => _values.Count;
 
@@ -51,16 +55,22 @@ internal sealed class KeyFile(int mostBytes)
     public static InvalidDataException NoValues() => new(
         "This file has only names, so its import would empty their values. Read the keys again without --keys-only, or write an empty value as \"\".");
 
-    /// <summary>Puts a name behind its folder. The work is limited, because a long folder may have countless subfolders without keys.</summary>
-    /// <exception cref="InvalidDataException">The names are too long.</exception>
-    public byte[] Join(byte[] folder, byte[] name) =>
-        (_joinedBytes += folder.Length + name.Length) <= (long)MaxDepth * mostBytes ? [.. folder, .. name] : throw TooLarge();
+    /// <summary>The names that are added until <see cref="LeaveFolder"/> lie in this subfolder.</summary>
+    public void EnterFolder(byte[] name)
+    {
+        _outerLengths.Push(_folder.Count);
+        _folder.AddRange(name);
+        _folder.Add((byte)'/');
+    }
+
+    public void LeaveFolder() => CollectionsMarshal.SetCount(_folder, _outerLengths.Pop());
 
     /// <summary>Adds or replaces a key.</summary>
     /// <param name="value">Null if the file has only the name. Beside names with values, that means an empty value.</param>
     /// <exception cref="InvalidDataException">The file has too many keys or bytes.</exception>
     public void Add(byte[] name, byte[]? value)
     {
+        name = [.. _folder, .. name];
         string text = Encoding.Latin1.GetString(name);
         Repeated += _values.ContainsKey(text) ? 1 : 0;
         HasValues |= value is not null;
@@ -68,11 +78,9 @@ internal sealed class KeyFile(int mostBytes)
         _bytes += name.Length + (value?.Length ?? 0);
         if (_values.Count > MostKeys || _bytes > mostBytes)
         {
-            throw TooLarge();
+            throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
         }
     }
-
-    private InvalidDataException TooLarge() => new($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
 }
 
 /// <summary>A key in a file.</summary>

@@ -47,7 +47,7 @@ internal static partial class YamlKeys
         KeyFile file = new(mostBytes);
         foreach (YamlValue document in documents.Where(document => !document.IsNull))
         {
-            Add(file, [], Known(document).Entries ?? throw (document.Items is null ? KeyFile.NoKeys() : KeyFile.IsList()));
+            Add(file, Known(document).Entries ?? throw (document.Items is null ? KeyFile.NoKeys() : KeyFile.IsList()));
         }
 
         if (documents.Count(document => !document.IsNull) > 1)
@@ -77,14 +77,16 @@ internal static partial class YamlKeys
     private static InvalidDataException NameTooLong() =>
         new($"A name takes more than {MaxNameBytes} bytes, which YAML does not allow. Choose another format.");
 
-    private static void Add(KeyFile file, byte[] folder, IEnumerable<YamlEntry> entries)
+    private static void Add(KeyFile file, IEnumerable<YamlEntry> entries)
     {
         foreach (YamlEntry entry in entries)
         {
-            byte[] name = file.Join(folder, BytesOf(entry.Name));
+            byte[] name = BytesOf(entry.Name);
             if (Known(entry.Value).Entries is { } inner)
             {
-                Add(file, [.. name, (byte)'/'], inner);
+                file.EnterFolder(name);
+                Add(file, inner);
+                file.LeaveFolder();
             }
             else
             {

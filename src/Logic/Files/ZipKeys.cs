@@ -96,7 +96,10 @@ internal static class ZipKeys
         {
             // The directory is read with the first use of the entries.
             ZipArchive zip = new(new MemoryStream(content, writable: false), ZipArchiveMode.Read);
-            return zip.Entries.Count == 0 || ZipChecks.HasIntactNames(content) ? zip : throw Damaged();
+            bool isIntact = zip.Entries.Count == 0 || ZipChecks.HasIntactNames(content);
+
+            // Entries that share their data would unpack it again and again. A sum of doubles cannot overflow.
+            return isIntact && zip.Entries.Sum(entry => (double)entry.CompressedLength) <= content.Length ? zip : throw Damaged();
         }
         catch (InvalidDataException)
         {

@@ -105,11 +105,40 @@ public sealed class DamagedFileTests
         Assert.Contains("levels deep", Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.yaml", text)).Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_long_folder_with_countless_empty_subfolders_is_refused()
+    [Theory]
+    [InlineData("a.json", "{\"#\": ", "}")]
+    [InlineData("a.yaml", "? #\n: ", "")]
+    public void A_long_folder_is_copied_only_for_its_keys(string fileName, string start, string end)
     {
-        string text = $"{{\"{new string('n', 100_000)}\": {{{string.Concat(Enumerable.Repeat("\"a\":{},", 10_000))} \"b\": \"1\"}}}}";
-        Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.json", Encoding.UTF8.GetBytes(text), mostBytes: 1 << 20));
+        string folder = new('n', 400_000);
+        string deep = Times("{\"a\": ", 60) + "{}" + Times("}", 60);
+        byte[] Text(int keys) => Encoding.UTF8.GetBytes(
+            start.Replace("#", folder, StringComparison.Ordinal)
+            + $"{{\"a\": {deep}, {Times("\"b\": {}, ", 1000)}{Times("\"c\": 1, ", keys)}\"d\": {{}}}}{end}");
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        KeyFile file = KeyFiles.Read(fileName, Text(keys: 2), mostBytes: 1 << 20);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20 << 20);
+        Assert.Equal(folder + "/c", Encoding.UTF8.GetString(Assert.Single(file.Values).Name));
+        Assert.Throws<InvalidDataException>(() => KeyFiles.Read(fileName, Text(keys: 3), mostBytes: 1 << 20));
+
+        static string Times(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
+    }
+
+    [Fact]
+    public void A_zip_whose_entries_share_their_data_is_refused()
+    {
+        byte[] value = new byte[1000];
+        new Random(1).NextBytes(value);
+        byte[] zip = KeyFiles.Write(KeyFileFormat.Zip, [new("a"u8.ToArray(), value)]);
+        Assert.Equal(value, Assert.Single(KeyFiles.Read("a.zip", zip).Values).Value);
+
+        // The last record has the number of entries twice, and then the size and the position of their directory.
+        byte[] last = zip[^22..];
+        byte[] entry = zip[BitConverter.ToInt32(last, 16)..^22];
+        (last[8], last[10], last[12]) = (2, 2, (byte)(2 * entry.Length));
+        byte[] shared = [.. zip[..^22], .. entry, .. last];
+        Assert.Contains("damaged", Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.zip", shared)).Message, StringComparison.Ordinal);
     }
 
     private static async Task ChangeAsync(string name, byte[] valid)
