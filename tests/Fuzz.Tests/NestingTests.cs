@@ -48,7 +48,7 @@ public sealed class NestingTests
         ["transactions in protobuf"] = (Transactions, [ApiTargets.GrpcFrames]),
     };
 
-    /// <summary>Texts that are short enough for the TOML check. A library would spend much memory on each of their many short parts.</summary>
+    /// <summary>Texts that are short enough for every check, and whose many short parts could each take much memory.</summary>
     private static readonly Dictionary<string, string> Repetitions = new()
     {
         ["a repeated TOML key"] = $"a=\"{Times("x", 32_000)}\"\n{Times("a=1\n", 8000)}",
@@ -56,6 +56,7 @@ public sealed class NestingTests
         ["TOML keys below a long header"] = $"[{Times("a.", 16_383)}a]\n{Numbered("k#=1\n", 4000)}",
         ["TOML keys after many items"] = $"a=[{Times("1,", 16_382)}{{{Numbered("k#=1,", 4000)}z=1}}]\n",
         ["TOML with a mistake in each character"] = $"a=[{Times("{", 128_000)}\n",
+        ["lines after a long secret"] = $"z: 1\npassword: |{Times("x", 64_000)}\n{Times("a=1\n", 16_000)}",
         ["YAML tags with a long prefix"] = $"%TAG ! !{Times("x", 30_000)}\n---\nk:\n{Times("- !a 1\n", 5000)}",
     };
 

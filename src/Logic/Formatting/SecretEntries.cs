@@ -75,7 +75,7 @@ internal sealed partial class SecretEntries
             {
                 Name = entry.Groups["name"].Value,
                 Sign = entry.Groups["sign"].Value[0],
-                ValueStart = column + entry.Length,
+                Value = text[(column + entry.Length)..],
             };
         }
 
@@ -262,9 +262,9 @@ internal sealed partial class SecretEntries
 
         public char Sign { get; init; }
 
-        public int ValueStart { get; init; }
+        public string Value { get; init; } = Text;
 
-        public string Value => Text[ValueStart..];
+        public int ValueStart => Text.Length - Value.Length;
     }
 
     /// <summary>Tracks what lets a value go on in the next line: quotes, brackets, PEM blocks, here documents and backslashes.</summary>
