@@ -69,6 +69,14 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
         return briefs;
     }
 
+    /// <summary>Compares two values of a key as a page may show them.</summary>
+    public async Task<ValueDiff> CompareAsync(ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call)
+    {
+        // Two steps, because a comparison that needs the turn for large trees is repeated, and hiding can be slow.
+        (before, after) = await HideAsync(key, before, after, call);
+        return await Interpretation.RunAsync(() => ValueDiff.Of(before, after), call.Cancellation);
+    }
+
     private ValueTask<(ByteString? Before, ByteString? After)> HideAsync(
         ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call) =>
         Interpretation.RunAsync(() => hide?.Invoke(key.ToArray(), before, after) ?? (before, after), call.Cancellation);

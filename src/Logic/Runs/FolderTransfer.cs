@@ -2,7 +2,6 @@ using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -51,7 +50,9 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
 
     private async Task<List<ImportedKey>> DescribeAsync(BulkPlan plan, ImportOptions options, CallContext call)
     {
-        ValueHistory history = new(keys);
+        // The output of scripts often ends up in logs.
+        PairMask hide = (key, before, after) => HiddenPair.Of(key, before, after, isReplacement: plan.Kind == RunKind.Replace);
+        ValueHistory history = new(keys, options.ShowsSecrets ? null : hide);
         List<ImportedKey> described = [];
         long comparedBytes = 0;
         long characters = 0;
@@ -62,7 +63,7 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
             {
                 ByteString? current = key.ModRevision == 0 ? null : await history.ReadAsync(key.Key, plan.Revision, call);
 
-                diff = await Interpretation.RunAsync(() => Compare(plan, key, current, options.ShowsSecrets), call.Cancellation);
+                diff = [.. (await history.CompareAsync(key.Key, current, key.Value, call)).Lines.Select(TextOf)];
                 comparedBytes += (current?.Length ?? 0) + key.ValueBytes;
                 characters += diff.Sum(line => line.Length);
             }
@@ -71,15 +72,6 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
         }
 
         return described;
-    }
-
-    private static string[] Compare(BulkPlan plan, PlannedKey key, ByteString? current, bool showsSecrets)
-    {
-        // The output of scripts often ends up in logs.
-        (ByteString? before, ByteString? after) = showsSecrets
-            ? (current, key.Value)
-            : HiddenPair.Of(key.Key, current, key.Value, isReplacement: plan.Kind == RunKind.Replace);
-        return [.. ValueDiff.Of(before, after).Lines.Select(TextOf)];
     }
 
     private static string TextOf(DiffLine line) =>

@@ -1,7 +1,10 @@
 using System.Text;
+using Google.Protobuf;
+using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Logic.Values;
+using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Fakes;
 
@@ -41,6 +44,23 @@ public sealed class LargeTreeTurnTests : IDisposable
         Assert.Equal((ValueFormat.Kubernetes, null, null), result);
         Assert.False(LargeTreeTurn.TryWithout(() => KubernetesYaml.Of(resource), Running, out _));
         Assert.False(LargeTreeTurn.TryWithout(() => DraftCheck.Of(HardValues.Repeat("#\n", 20_000), ValueFormat.Toml), Running, out _));
+    }
+
+    [Fact]
+    public async Task A_comparison_that_waits_hides_its_values_only_once()
+    {
+        int runs = 0;
+        ValueHistory history = new(null!, (_, before, _) =>
+        {
+            runs++;
+            return (before, ByteString.CopyFromUtf8("hidden"));
+        });
+        var large = ByteString.CopyFromUtf8(new string('a', 1_400_000));
+        Task<ValueDiff> waiting = history.CompareAsync("a"u8.ToArray(), large, ByteString.CopyFromUtf8("secret"), CallContext.None);
+        Assert.False(waiting.IsCompleted);
+        Release();
+        Assert.Equal("hidden", Assert.Single((await waiting.Soon()).Lines, line => line.Kind == DiffKind.Added).Text);
+        Assert.Equal(1, runs);
     }
 
     [Fact]
