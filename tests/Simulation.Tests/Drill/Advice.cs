@@ -15,12 +15,16 @@ internal sealed record Advice(string Text)
         && (Says("empty data directory") || Says("move the 'member' folder out of") || Says("data aside") || Says("you can delete"));
 
     /// <summary>The findings about a pod, why its process waits, and the message with which that process has just ended.</summary>
-    public static IEnumerable<Advice> Of(DrillWorld world, Pod pod)
+    public static IEnumerable<Advice> Of(DrillWorld world, DrillChecks checks, Pod pod)
     {
         IEnumerable<Finding> findings = world.Production.SelectMany(other =>
             world.FindingsOf(other).Where(finding => string.IsNullOrEmpty(finding.Subject) ? other == pod : finding.Subject == pod.Name));
         string?[] messages = [(pod.Host.Applicant as ApplicantProcess)?.Reason?.NextStep, world.ExitMessageOf(pod)];
-        return findings.Select(finding => finding.NextStep).Concat(messages.OfType<string>()).Select(text => new Advice(text));
+
+        // Steps that need a quorum point to doctor only for the case that there is none.
+        bool hasQuorum = world.Production.Count(checks.IsServingProduction) > 1;
+        return findings.Select(finding => finding.NextStep).Concat(messages.OfType<string>())
+            .Select(text => new Advice(hasQuorum ? text.Replace(RecoverySteps.NeedsQuorum, "", StringComparison.Ordinal) : text));
     }
 
     private bool Says(string words) => Text.Contains(words, StringComparison.Ordinal);

@@ -22,7 +22,7 @@ internal sealed class AdvisedOperator(DrillWorld world, DrillChecks checks, Dril
     {
         for (int waited = 0; !steps.WaitUntil(IsRecovered, SecondsPerLook); waited += SecondsPerLook)
         {
-            bool isAdvised = world.Production.SelectMany(pod => Advice.Of(world, pod)).Any(advice => advice.AsksToCompare);
+            bool isAdvised = world.Production.SelectMany(pod => Advice.Of(world, checks, pod)).Any(advice => advice.AsksToCompare);
             if (isAdvised || (waited >= ManualSeconds && !world.Production.All(checks.IsServingProduction)))
             {
                 world.Checks.Count(isAdvised ? "comparisons on advice" : "comparisons by the manual");
@@ -37,7 +37,7 @@ internal sealed class AdvisedOperator(DrillWorld world, DrillChecks checks, Dril
             }
 
             // Without --join, a replacement needs a quorum.
-            Pod? discarded = world.Production.FirstOrDefault(pod => Advice.Of(world, pod).Any(advice => advice.Discards));
+            Pod? discarded = world.Production.FirstOrDefault(pod => Advice.Of(world, checks, pod).Any(advice => advice.Discards));
             if (discarded is { Volume.ClusterId: not 0 } && (world.RunsWithJoin || HasQuorumWithout(discarded)))
             {
                 world.Checks.Count("members replaced on advice");

@@ -61,7 +61,8 @@ internal sealed class CopyChecks(DrillWorld world, DrillChecks checks, RestoreTo
 
         foreach (Pod pod in world.Production)
         {
-            if (Advice.Of(world, pod).FirstOrDefault(advice => advice.Discards) is { } advice && FindMissingKey(without: pod.Volume) is { } key)
+            if (Advice.Of(world, checks, pod).FirstOrDefault(advice => advice.Discards) is { } advice
+                && FindMissingKey(without: pod.Volume) is { } key)
             {
                 DrillChecks.Fail($"the newest copy is called deletable: only {pod.Name} has {key}, and is told: {advice.Text}");
             }

@@ -67,7 +67,8 @@ internal sealed class LazyOperator(
         SimulatedDoctor doctor = _doctor with { Endpoints = [asked] };
 
         // Without a backup of the other founding, only the directory of the refused member shows that there are two.
-        if (opensManual && asked.Host.Life is null && HasData(asked) && Advice.Of(world, asked).Any(advice => advice.AsksForDirectory))
+        if (opensManual && asked.Host.Life is null && HasData(asked)
+            && Advice.Of(world, checks, asked).Any(advice => advice.AsksForDirectory))
         {
             return FollowPlan(WithDirectories(doctor with { Endpoints = [.. world.Production] }, [asked]));
         }
@@ -78,7 +79,7 @@ internal sealed class LazyOperator(
             return FollowPlan(doctor);
         }
 
-        Advice? first = Advice.Of(world, asked).FirstOrDefault(advice => advice.AsksToCompare || advice.Discards);
+        Advice? first = Advice.Of(world, checks, asked).FirstOrDefault(advice => advice.AsksToCompare || advice.Discards);
         if (first?.AsksToCompare ?? opensManual)
         {
             return FollowPlan(doctor with { Compares = true }) || FinishReplacements(opensManual);
