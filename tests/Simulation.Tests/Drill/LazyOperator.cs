@@ -148,11 +148,11 @@ internal sealed class LazyOperator(
             (DataCopy kept, HashSet<string> keys) = copies.ChooseAtRandom(plan.Options.Select(offer => offer.Kept));
             option = plan.Options.First(offer => ReferenceEquals(offer.Kept, kept));
 
-            // The log on a volume also has the puts that the alarm has refused.
+            // The log on a volume also has the puts that the alarm has refused. A member may have exited since doctor read it.
             _named = kept.Kind switch
             {
                 CopyKind.Backup => keys,
-                CopyKind.Member => KeyWriter.KeysOf(PodOf(kept.Name).Host.Life!),
+                CopyKind.Member when PodOf(kept.Name).Host.Life is { } life => KeyWriter.KeysOf(life),
                 _ => [.. checks.Owed],
             };
         }
