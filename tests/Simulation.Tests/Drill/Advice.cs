@@ -21,7 +21,7 @@ internal sealed record Advice(string Text)
             world.FindingsOf(other).Where(finding => string.IsNullOrEmpty(finding.Subject) ? other == pod : finding.Subject == pod.Name));
         string?[] messages = [(pod.Host.Applicant as ApplicantProcess)?.Reason?.NextStep, world.ExitMessageOf(pod)];
 
-        // Steps that need a quorum point to doctor only for the case that there is none.
+        // NeedsQuorum advises running doctor only if the quorum is lost, so it is ignored while the cluster has a quorum.
         bool hasQuorum = world.Production.Count(checks.IsServingProduction) > 1;
         return findings.Select(finding => finding.NextStep).Concat(messages.OfType<string>())
             .Select(text => new Advice(hasQuorum ? text.Replace(RecoverySteps.NeedsQuorum, "", StringComparison.Ordinal) : text));
