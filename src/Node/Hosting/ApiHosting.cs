@@ -25,6 +25,7 @@ internal static class ApiHosting
         services.AddGrpcApi(grpc =>
         {
             grpc.MaxRequestBytes = (int)options.Limits.MaxRequestBytes;
+            grpc.MaxTxnOps = options.Limits.MaxTxnOps;
             grpc.SlowCall = options.Limits.SlowCall;
             grpc.CertificatesNameUsers = options.ClientTls.CertificatesNameUsers;
         });
@@ -33,8 +34,13 @@ internal static class ApiHosting
             SetBrowserRules(rest, options);
             rest.ServesRoutes = options.Member.ServesGateway;
             rest.MaxRequestBytes = options.Limits.MaxRequestBytes;
+            rest.MaxTxnOps = options.Limits.MaxTxnOps;
         });
-        services.AddRestApi(keys => keys.MaxRequestBytes = options.Limits.MaxRequestBytes);
+        services.AddRestApi(keys =>
+        {
+            keys.MaxRequestBytes = options.Limits.MaxRequestBytes;
+            keys.MaxTxnOps = options.Limits.MaxTxnOps;
+        });
         return services;
     }
 

@@ -14,6 +14,8 @@ internal sealed class ClientMemory(MemoryBudget budget, TimeProvider time, IHeap
 
     public RequestBuffers Requests { get; } = new(budget, time);
 
+    public RequestObjects Objects { get; } = new(budget);
+
     public ClientBuffers Responses { get; } = new(budget.Responses, time);
 
     public QueuedEvents Events { get; } = new(budget.Events, time);

@@ -24,6 +24,12 @@ internal static class MemoryErrors
         Detail = "The member's memory is nearly full. Close pages that show large values, use another member, or give the member more memory.",
     };
 
+    public static EtcdError NoRoomForObjects(long bytes) => EtcdErrors.TooManyRequests with
+    {
+        Detail = $"Decoding this request takes {(bytes + 1023) >> 10} KiB, which the member does not have free. "
+            + "Try again, send fewer items in one request, or give the member more memory.",
+    };
+
     public static EtcdError UsedUp(MemoryShare share) => EtcdErrors.TooManyRequests with
     {
         Detail = $"The member's memory for {share.Name} ({share.LimitBytes >> 20} MiB) is used up by large or slow calls. "

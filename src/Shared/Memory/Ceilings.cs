@@ -78,7 +78,11 @@ public static class Ceilings
     /// <summary>48 MiB: the tree and the texts of a value that is laid out, compared or checked for secrets.</summary>
     public static Ceiling Value { get; } = new(4, MostBytes: 384 * MiB);
 
-    public static IReadOnlyList<Ceiling> LargeWork { get; } = [Response, RunningReads, File, Plans, Differences, WaitingRequests, Value];
+    /// <summary>48 MiB: the objects of decoded requests with many items. They are taken from the pool.</summary>
+    public static Ceiling RequestObjects { get; } = new(4);
+
+    public static IReadOnlyList<Ceiling> LargeWork { get; } =
+        [Response, RunningReads, File, Plans, Differences, WaitingRequests, Value, RequestObjects];
 
     // What lives in the pool.
 

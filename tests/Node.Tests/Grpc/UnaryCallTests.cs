@@ -322,7 +322,7 @@ public sealed class UnaryCallTests
         }
 
         GrpcReply reply = await client.CallAsync("/etcdserverpb.KV/Txn", GrpcTestClient.Frame(request));
-        Assert.Equal(StatusCode.Internal, reply.Code);
+        Assert.Equal(StatusCode.InvalidArgument, reply.Code);
     }
 
     [Fact]

@@ -92,11 +92,21 @@ public sealed class HubConnectionTests : IAsyncLifetime, IClusterObserver
         await Patience.UntilAsync(() => _budget.Clients.UsedBytes == otherBytes + missingBytes + HubConnectionFilter.ConnectionBytes);
     }
 
-    private async Task OpenEventsAsync()
+    [Theory]
+    [InlineData(CountedHubProtocol.MaxCommas, "\"events\":[]")]
+    [InlineData(CountedHubProtocol.MaxCommas + 1, "send fewer headers")]
+    public async Task A_call_with_too_many_items_closes_its_connection(int commas, string expected)
+    {
+        // The call has four commas beside those between its headers.
+        await OpenEventsAsync(string.Join(',', Enumerable.Range(0, commas - 3).Select(number => $"\"h{number}\":\"\"")));
+        await ReadUntilAsync(expected);
+    }
+
+    private async Task OpenEventsAsync(string headers = "")
     {
         await _socket.ConnectAsync(new UriBuilder(_app.Urls.First()) { Scheme = "ws", Path = ClusterHubEndpoints.Path }.Uri, Cancellation).Soon();
-        const string Call = """{"type":4,"invocationId":"1","target":"ClusterEvents","arguments":[]}""";
-        byte[] messages = Encoding.UTF8.GetBytes("""{"protocol":"json","version":1}""" + $"\u001e{Call}\u001e");
+        string call = $$"""{"type":4,"headers":{{{headers}}},"invocationId":"1","target":"ClusterEvents","arguments":[]}""";
+        byte[] messages = Encoding.UTF8.GetBytes("""{"protocol":"json","version":1}""" + $"\u001e{call}\u001e");
         await _socket.SendAsync(messages, WebSocketMessageType.Text, endOfMessage: true, Cancellation);
     }
 

@@ -184,6 +184,9 @@ internal sealed class GatewayApiOptions
     /// <summary>Maximum size of a request in bytes, as etcd's --max-request-bytes. Default 1.5 MiB.</summary>
     public long MaxRequestBytes { get; set; } = 1536 * 1024;
 
+    /// <summary>Maximum number of operations in a transaction (etcd's <c>--max-txn-ops</c>).</summary>
+    public int MaxTxnOps { get; set; } = 128;
+
     /// <summary>Maximum size of a message in bytes, in protobuf; etcd's gRPC server has the same limit.</summary>
     public long MaxMessageBytes => MaxRequestBytes + GrpcOverheadBytes;
 

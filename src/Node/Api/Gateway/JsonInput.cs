@@ -8,6 +8,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
+using WebEtcd.Node.Api.Counting;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Gateway;
@@ -22,9 +23,6 @@ internal sealed class JsonDecodeException(string message) : Exception(message);
 /// </summary>
 internal ref partial struct JsonInput
 {
-    /// <summary>Maximum nesting depth of JSON brackets, as in etcd.</summary>
-    private const int MaxDepth = 10_000;
-
     // etcd allows 128 nested transactions, each of which opens three brackets. The limit also protects the stack.
     private const int MaxMessageDepth = 390;
 
@@ -34,7 +32,7 @@ internal ref partial struct JsonInput
     private JsonInput(ReadOnlySpan<byte> body)
     {
         _body = body;
-        _reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = MaxDepth });
+        _reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = JsonCount.MaxDepth });
     }
 
     /// <summary>Decodes the first JSON value of a body and ignores further text. An empty body and <c>null</c> mean an empty message.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
+using WebEtcd.Node.Api.Counting;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
@@ -27,7 +28,7 @@ internal static class RequestBody
                 throw TooLarge(buffer.Length, options);
             }
 
-            return Decode<T>(buffer, options);
+            return Decode<T, HttpContext>(buffer, options, http, static (http, objects) => http.Response.RegisterForDispose(objects));
         }
         finally
         {
@@ -36,13 +37,14 @@ internal static class RequestBody
     }
 
     /// <summary>Decodes the first JSON value of the text, and applies the limit that etcd's gRPC server has for messages.</summary>
-    public static T Decode<T>(in ReadOnlySequence<byte> text, GatewayApiOptions options)
+    /// <param name="keep">Gets the reservation of the message's objects, if they need one.</param>
+    public static T Decode<T, TOwner>(in ReadOnlySequence<byte> text, GatewayApiOptions options, TOwner owner, Action<TOwner, HeldBytes> keep)
         where T : class, IMessage<T>, new()
     {
         T message;
         if (text.IsSingleSegment)
         {
-            message = JsonInput.Decode<T>(text.FirstSpan);
+            message = CountAndDecode(text.FirstSpan);
         }
         else
         {
@@ -51,7 +53,7 @@ internal static class RequestBody
             try
             {
                 text.CopyTo(joined);
-                message = JsonInput.Decode<T>(joined.AsSpan(0, length));
+                message = CountAndDecode(joined.AsSpan(0, length));
             }
             finally
             {
@@ -66,6 +68,16 @@ internal static class RequestBody
         }
 
         return message;
+
+        T CountAndDecode(ReadOnlySpan<byte> json)
+        {
+            if (new RequestCounter(options.Memory.Objects, options.MaxTxnOps).AdmitJson(json, new T().Descriptor) is { } objects)
+            {
+                keep(owner, objects);
+            }
+
+            return JsonInput.Decode<T>(json);
+        }
     }
 
     public static EtcdException TooLarge(long bytes, GatewayApiOptions options) =>
@@ -89,17 +101,21 @@ internal static class RequestBody
 
 /// <summary>Reads JSON messages that follow each other, with or without white space between them.</summary>
 /// <param name="connection">Address and port of the client.</param>
-internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options, string connection)
+internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options, string connection) : IDisposable
 {
+    private readonly Lock _gate = new();
+    private HeldBytes? _objects;
+    private bool _isDisposed;
     private long _heldBytes;
     private StallWatch? _watch;
 
-    /// <summary>Reads the next message; returns null at the end of the input.</summary>
+    /// <summary>Reads the next message; returns null at the end of the input. Its objects are counted until the next call.</summary>
     /// <exception cref="JsonDecodeException">The next value is not valid JSON for the message type.</exception>
     /// <exception cref="Shared.Errors.EtcdException">The message is larger than allowed, or there is no memory for it.</exception>
     public async ValueTask<T?> NextAsync<T>(CancellationToken cancellation)
         where T : class, IMessage<T>, new()
     {
+        Keep(null);
         try
         {
             return await ReadMessageAsync<T>(cancellation);
@@ -112,6 +128,30 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
             {
                 options.Memory.Requests.Release(_heldBytes);
                 _heldBytes = 0;
+            }
+        }
+    }
+
+    /// <summary>A read may still be running.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            Keep(null);
+        }
+    }
+
+    private void Keep(HeldBytes? objects)
+    {
+        lock (_gate)
+        {
+            _objects?.Dispose();
+            _objects = objects;
+            if (_isDisposed)
+            {
+                _objects?.Dispose();
+                _objects = null;
             }
         }
     }
@@ -130,7 +170,7 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
                 SequencePosition next = buffer.GetPosition(end);
                 try
                 {
-                    return RequestBody.Decode<T>(buffer.Slice(0, next), options);
+                    return RequestBody.Decode<T, JsonMessageReader>(buffer.Slice(0, next), options, this, static (owner, objects) => owner.Keep(objects));
                 }
                 finally
                 {

@@ -64,9 +64,10 @@ internal sealed class WebSocketGateway(GatewayApiOptions options, ILogger<WebSoc
                 Api = call.Context.Api,
                 Cancellation = callEnd.Token,
             };
+            using JsonMessageReader input = new(pipe.Reader, options, context.Peer);
             await (route is null
                 ? Task.FromException(new EtcdException(NotFound))
-                : route.RunAsync(new StreamExchange(http, new JsonMessageReader(pipe.Reader, options, context.Peer), output, context)));
+                : route.RunAsync(new StreamExchange(http, input, output, context)));
             await CloseAsync(socket, http.RequestAborted);
         }
         catch (Exception e) when (!clientGone.IsCancellationRequested)

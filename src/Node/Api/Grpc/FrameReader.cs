@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using Google.Protobuf;
 using WebEtcd.Http2;
+using WebEtcd.Node.Api.Counting;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 
@@ -21,7 +22,11 @@ internal sealed class FrameReader(
     private static readonly TimeSpan MaxSkipTime = TimeSpan.FromSeconds(5);
 
     private long _heldBytes;
+    private HeldBytes? _objects;
     private StallWatch? _watch;
+
+    /// <summary>Counts each message before it is decoded; null to decode it at once.</summary>
+    public RequestCounter? Counter { get; init; }
 
     /// <summary>Size of the last message on the wire.</summary>
     public long LastMessageBytes { get; private set; }
@@ -80,6 +85,7 @@ internal sealed class FrameReader(
     /// <summary>Releases the memory of the last message.</summary>
     public void Release()
     {
+        Interlocked.Exchange(ref _objects, null)?.Dispose();
         if (_heldBytes > 0)
         {
             EndWatch();
@@ -224,6 +230,7 @@ internal sealed class FrameReader(
             payload = Decompress(payload, flag);
         }
 
+        _objects = Counter?.AdmitProtobuf(parser, payload);
         try
         {
             return parser.ParseFrom(payload);

@@ -69,6 +69,9 @@ public sealed class GrpcApiOptions
     /// <summary>Maximum size of a request in bytes (etcd's <c>--max-request-bytes</c>). Default 1.5 MiB.</summary>
     public int MaxRequestBytes { get; set; } = 3 * 512 * 1024;
 
+    /// <summary>Maximum number of operations in a transaction (etcd's <c>--max-txn-ops</c>).</summary>
+    public int MaxTxnOps { get; set; } = 128;
+
     /// <summary>Maximum number of open calls per connection; further calls are refused. Limits the memory that one client can use. Default 16384.</summary>
     public int MaxCallsPerConnection { get; set; } = LimitOptions.MaxCallsPerConnection;
 

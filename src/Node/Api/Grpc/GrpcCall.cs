@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using WebEtcd.Http2;
+using WebEtcd.Node.Api.Counting;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
@@ -93,7 +94,10 @@ internal sealed class GrpcCall : IDisposable
 
         _connection?.BeginCall(Context.Token, Context.CertificateUser, headers);
         _reader = new FrameReader(
-            http.Request.BodyReader, options.MaxReceiveMessageBytes, encoding, options.Memory.Requests, Context.Peer, RequestWindow.Of(http));
+            http.Request.BodyReader, options.MaxReceiveMessageBytes, encoding, options.Memory.Requests, Context.Peer, RequestWindow.Of(http))
+        {
+            Counter = new RequestCounter(options.Memory.Objects, options.MaxTxnOps),
+        };
         HttpResponse response = http.Response;
         response.ContentType = http.Request.ContentType;
         if (isCompressed)

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Security;
@@ -35,7 +36,9 @@ public static class ClusterHubEndpoints
                 options.PayloadSerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase;
                 options.PayloadSerializerOptions.TypeInfoResolverChain.Insert(0, HubJson.Default);
             });
-        return services;
+
+        // SignalR uses the last protocol of a name.
+        return services.AddSingleton<IHubProtocol, CountedHubProtocol>();
     }
 
     /// <summary>

@@ -33,7 +33,8 @@ internal sealed class TxnRoute(IKeyValueService keys, RestApiOptions options) : 
 
     private async Task HandleAsync(RestCall call)
     {
-        TxnRequest request = TxnReader.Read(await ValueBody.ReadAsync(call, options.MaxRequestBytes * CharactersPerByte));
+        TxnRequest request = TxnReader.CountAndRead(
+            await ValueBody.ReadAsync(call, options.MaxRequestBytes * CharactersPerByte), call.Http, options.MaxTxnOps);
         TxnResponse response = await HttpBuffers.AdmitResponseAsync(call.Http, keys.TxnAsync, request, call.Context);
         IEnumerable<TxnStepResultBody> results = response.Responses.Select(static result => new TxnStepResultBody(result));
         await JsonResponse.WriteAsync(call.Http, new TxnResultBody(response.Succeeded, response.Header.Revision, results));

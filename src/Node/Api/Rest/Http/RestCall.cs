@@ -79,6 +79,9 @@ internal sealed class RestApiOptions
     /// <summary>Maximum size of a request body in bytes, as etcd's --max-request-bytes.</summary>
     public long MaxRequestBytes { get; set; } = 1536 * 1024;
 
+    /// <summary>Maximum number of operations in a transaction (etcd's <c>--max-txn-ops</c>).</summary>
+    public int MaxTxnOps { get; set; } = 128;
+
     /// <summary>An idle watch sends a comment after this time. Proxies usually close idle connections after a minute.</summary>
     public TimeSpan Heartbeat { get; set; } = TimeSpan.FromSeconds(15);
 }

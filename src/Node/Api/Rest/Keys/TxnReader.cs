@@ -5,7 +5,9 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using WebEtcd.Node.Api.Counting;
 using WebEtcd.Node.Api.Rest.Http;
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
@@ -17,10 +19,27 @@ internal static class TxnReader
 {
     private static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
-    /// <exception cref="ProblemException">The text is not a transaction.</exception>
-    public static TxnRequest Read(ByteString body)
+    /// <summary>The members of the document, in the order of the request's fields.</summary>
+    private static readonly string[] ListNames = ["if", "then", "else"];
+
+    /// <summary>Counts the text, and holds the memory of its objects until the request ends.</summary>
+    /// <exception cref="Shared.Errors.EtcdException">The transaction has too many operations, or does not fit.</exception>
+    public static TxnRequest CountAndRead(ByteString body, HttpContext http, int maxTxnOps)
     {
-        TxnDocument document = Parse(Utf8TextOf(body.Span));
+        ReadOnlySpan<byte> text = Utf8TextOf(body.Span);
+        if (new RequestCounter(HttpBuffers.MemoryOf(http).Objects, maxTxnOps).AdmitJson(text, TxnRequest.Descriptor, ListNames) is { } objects)
+        {
+            http.Response.RegisterForDispose(objects);
+        }
+
+        return RequestOf(Parse(text));
+    }
+
+    /// <exception cref="ProblemException">The text is not a transaction.</exception>
+    public static TxnRequest Read(ByteString body) => RequestOf(Parse(Utf8TextOf(body.Span)));
+
+    private static TxnRequest RequestOf(TxnDocument document)
+    {
         TxnRequest request = new();
         for (int i = 0; i < document.If.Count; i++)
         {
