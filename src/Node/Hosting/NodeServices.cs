@@ -277,13 +277,6 @@ internal static partial class NodeServices
         services.AddSingleton<LeaderlessStreams>();
         services.AddHostedService(p => p.GetRequiredService<LeaderlessStreams>());
         services.AddSingleton<WatchSessions>();
-        services.AddSingleton(p => new FirstQuorumWait(
-            p.GetRequiredService<EtcdStateMachine>(),
-            p.GetRequiredService<NodeIdentity>().MemberId,
-            p.GetRequiredService<ConsensusState>(),
-            p.GetRequiredService<ReadIndexCoordinator>(),
-            p.GetRequiredService<PeerViews>().ReportsLeader,
-            p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<WatchService>();
         services.AddSingleton<IWatchService>(p => p.GetRequiredService<WatchService>());
 

@@ -139,9 +139,8 @@ internal sealed class WarmUp : IDisposable
     {
         var sessions = new WatchSessions(ClientMemory.CreateDefault());
         var streams = new LeaderlessStreams(parts.State, sessions, _clock, new RaftOptions { ElectionTimeoutMs = (int)TimeoutMs });
-        var firstQuorum = new FirstQuorumWait(parts.Machine, MemberId, parts.State, parts.Reads, static _ => false, TimeProvider.System);
         var watches = new WatchService(
-            parts.Machine, parts.Headers, parts.State, _services.LearnerGuard, _services.Authorizer, firstQuorum, streams, sessions,
+            parts.Machine, parts.Headers, parts.State, _services.LearnerGuard, _services.Authorizer, streams, sessions,
             new WatchStreamOptions(), TimeProvider.System);
         using ServiceProvider services = new ServiceCollection()
             .AddSingleton<IKeyValueService>(_services.Keys)

@@ -77,17 +77,6 @@ public sealed class CallContext
     /// <summary>A copy of this context with <see cref="IsBlockingRead"/>, <see cref="IsInternal"/> and <see cref="RequireLeader"/>.</summary>
     public CallContext AsBlockingRead() => With(Origin, RunStep, isInternal: true, Cancellation, isBlockingRead: true);
 
-    /// <summary>True for a watch that waits for the first quorum of a new cluster without a timeout.</summary>
-    public bool WaitsForFirstQuorum { get; private set; }
-
-    /// <summary>A copy of this context with <see cref="WaitsForFirstQuorum"/>, unless the caller has set <see cref="RequireLeader"/>.</summary>
-    public CallContext WaitingForFirstQuorum()
-    {
-        CallContext copy = WithCancellation(Cancellation);
-        copy.WaitsForFirstQuorum = !RequireLeader;
-        return copy;
-    }
-
     /// <summary>A copy of this context with another cancellation token.</summary>
     public CallContext WithCancellation(CancellationToken cancellation) => With(Origin, RunStep, IsInternal, cancellation);
 

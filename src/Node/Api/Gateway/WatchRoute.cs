@@ -21,7 +21,7 @@ internal sealed class WatchRoute(RouteDescription description, IWatchService wat
     protected override async Task ExchangeAsync(StreamExchange exchange)
     {
         using var exchangeEnd = CancellationTokenSource.CreateLinkedTokenSource(exchange.Context.Cancellation);
-        await using IWatchSession session = watches.Open(exchange.Context.WaitingForFirstQuorum());
+        await using IWatchSession session = watches.Open(exchange.Context);
         await using CancellationTokenRegistration onEvicted = session.Evicted.Register(exchange.Http.Abort);
         Task requests = ReadRequestsAsync(exchange, session, exchangeEnd);
         try

@@ -29,7 +29,7 @@ internal static class WatchBinding
 
     private static async Task WatchAsync(IWatchService service, DuplexStream<WatchRequest, WatchResponse> stream, CallContext context)
     {
-        await using IWatchSession session = service.Open(context.WaitingForFirstQuorum());
+        await using IWatchSession session = service.Open(context);
         using var streamEnd = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation, session.Evicted);
         Task readLoop = ReadAsync(session, stream, streamEnd.Token);
         Task writeLoop = WriteAsync(session, stream.Call, streamEnd.Token);

@@ -151,7 +151,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     {
         try
         {
-            return watches.Open(HubAccess.ContextOf(Http, cancellation).WaitingForFirstQuorum());
+            return watches.Open(HubAccess.ContextOf(Http, cancellation));
         }
         catch (EtcdException e)
         {

@@ -85,9 +85,6 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 
-    /// <summary>Whether the queue rejects all further responses.</summary>
-    public bool IsCompleted => Volatile.Read(ref _isCompleted);
-
     /// <inheritdoc cref="QueueAccount.MarkProgress"/>
     public void MarkProgress() => _account.MarkProgress();
 

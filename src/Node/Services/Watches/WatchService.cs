@@ -15,7 +15,6 @@ internal sealed class WatchService(
     ConsensusState state,
     LearnerGuard learnerGuard,
     Authorizer authorizer,
-    FirstQuorumWait firstQuorum,
     LeaderlessStreams leaderless,
     WatchSessions sessions,
     WatchStreamOptions options,
@@ -46,8 +45,7 @@ internal sealed class WatchService(
 
         Action<WatchSession> remove = context.RequireLeader ? _removeLeaderSession : _sessions.Remove;
         var session = new WatchSession(
-            stateMachine.Watches, headers, options, authorizer, firstQuorum, context, _sessions, _wakeQueues.Of(context.Peer),
-            time.GetUtcNow(), remove);
+            stateMachine.Watches, headers, options, authorizer, context, _sessions, _wakeQueues.Of(context.Peer), time.GetUtcNow(), remove);
         _sessions.Add(session);
         if (context.RequireLeader)
         {

@@ -28,7 +28,6 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
 #pragma warning restore CA2213
     private readonly Action<WatchSession> _onDispose;
     private readonly ResponseHeaders _headers;
-    private readonly FirstQuorumWait _firstQuorum;
     private readonly CallContext _context;
     private readonly WatchStream _stream;
 
@@ -41,7 +40,6 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         ResponseHeaders headers,
         WatchStreamOptions options,
         Authorizer authorizer,
-        FirstQuorumWait firstQuorum,
         CallContext context,
         WatchSessions sessions,
         WatcherWakeQueue wakeQueue,
@@ -52,7 +50,6 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         _onDispose = onDispose;
         _headers = headers;
         _sessions = sessions;
-        _firstQuorum = firstQuorum;
         _context = context;
         int capacity = context.ReadsInBursts ? MaxPendingForBurstReader : MaxPendingResponses;
         _queue = new ResponseQueue(capacity, sessions.Events, wakeQueue, remaining => RefillWhenHalfRead(remaining, capacity / 2));
@@ -106,15 +103,6 @@ internal sealed class WatchSession : IWatchSession, IWatchSink
         while (_stream.Backlog > MaxBacklog)
         {
             await Task.Delay(BacklogPollInterval, cancellation);
-        }
-
-        if (_context.WaitsForFirstQuorum && _firstQuorum.IsPending)
-        {
-            await _firstQuorum.WaitAsync(() => _queue.IsCompleted, cancellation);
-            if (_queue.IsCompleted)
-            {
-                return;
-            }
         }
 
         switch (request.RequestUnionCase)
