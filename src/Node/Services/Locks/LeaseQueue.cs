@@ -110,11 +110,13 @@ internal sealed class LeaseQueue(IKeyValueService kv, IWatchService watches, ILe
         }
     }
 
+    /// <summary>Deletes the key if it has this create revision. Otherwise reads it, without its value.</summary>
     public ValueTask<TxnResponse> DeleteAsync(ByteString key, long createRevision, CallContext context) => kv.TxnAsync(
         new TxnRequest
         {
             Compare = { CreatedAt(key, createRevision) },
             Success = { new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = key } } },
+            Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key, KeysOnly = true } } },
         },
         context);
 

@@ -28,12 +28,45 @@ internal sealed class LockService(LeaseQueue queue, IKeyValueService kv) : ILock
     {
         try
         {
-            DeleteRangeResponse response = await kv.DeleteRangeAsync(new DeleteRangeRequest { Key = request.Key }, context);
-            return new UnlockResponse { Header = response.Header };
+            return new UnlockResponse { Header = await ReleaseAsync(request.Key, context) };
         }
         catch (EtcdException error)
         {
             throw QueueErrors.ToClient(error);
+        }
+    }
+
+    private async ValueTask<ResponseHeader> ReleaseAsync(ByteString key, CallContext context)
+    {
+        try
+        {
+            return await DeleteCurrentHoldAsync(key, context);
+        }
+        catch (EtcdException refusal) when (refusal.Error == EtcdErrors.PermissionDenied)
+        {
+            // A comparison needs read permission, which etcd does not demand here.
+            context.Cancellation.ThrowIfCancellationRequested();
+            return (await kv.DeleteRangeAsync(new DeleteRangeRequest { Key = key }, context)).Header;
+        }
+    }
+
+    /// <summary>
+    /// Every hold with one lease has the same key, and a delete can be applied long after its caller has given up. So each delete names
+    /// a create revision that was read while the caller still waited. The first one is read locally, and is outdated if this member lags.
+    /// </summary>
+    private async ValueTask<ResponseHeader> DeleteCurrentHoldAsync(ByteString key, CallContext context)
+    {
+        RangeResponse read = await kv.RangeAsync(new RangeRequest { Key = key, KeysOnly = true, Serializable = true }, context);
+        for (long createRevision = read.Kvs.FirstOrDefault()?.CreateRevision ?? 0; ;)
+        {
+            context.Cancellation.ThrowIfCancellationRequested();
+            TxnResponse response = await queue.DeleteAsync(key, createRevision, context);
+            if (response.Responses[0].ResponseRange?.Kvs is not [{ } present])
+            {
+                return response.Header;
+            }
+
+            createRevision = present.CreateRevision;
         }
     }
 
