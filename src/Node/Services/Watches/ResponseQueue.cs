@@ -15,17 +15,6 @@ namespace WebEtcd.Node.Services.Watches;
 internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWakeQueue wakeQueue, Action<int> onRead)
     : ChannelReader<WatchResponse>, IValueTaskSource<bool>
 {
-    /// <summary>
-    /// While at least this many responses wait, a new response is merged into the last one in the queue if both belong to the same watch. This costs server and
-    /// client less.
-    /// </summary>
-    private const int MergeThreshold = 16;
-
-    /// <summary>
-    /// While at least this many events wait, responses are not merged. Otherwise the queue of a client that does not read would never become full.
-    /// </summary>
-    private const int MaxEventsForMerge = 1024;
-
     /// <summary>After this many rounds without a wait, the reader goes to the end of the wake queue, whose thread it may be holding.</summary>
     private const int MaxRoundsInTurn = 8;
 
@@ -40,7 +29,6 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
     /// <summary>The last response in the queue. Null if that is the last of several fragments, which must keep their common header.</summary>
     private WatchResponse? _lastAdded;
     private bool _expectsFragment;
-    private int _eventCount;
     private int _roundsInTurn;
     private bool _isCompleted;
     private bool _isReaderWaiting;
@@ -101,20 +89,22 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
     }
 
-    /// <summary>False if the queue is full or completed.</summary>
+    /// <summary>
+    /// False if the queue is completed, or full and unable to merge the response into its last one. Only a full queue merges, because some
+    /// programs read only the first event of a response, and etcd sends one response for each write.
+    /// </summary>
     public bool TryAdd(WatchResponse response)
     {
         lock (_gate)
         {
-            bool joins = _responses.Count >= MergeThreshold && _eventCount < MaxEventsForMerge && _lastAdded?.CanJoin(response) == true;
-            if (_isCompleted || (!joins && _responses.Count == capacity) || !_account.TryAdd(response, _responses.Count == 0))
+            bool isFull = _responses.Count == capacity;
+            if (_isCompleted || (isFull && _lastAdded?.CanJoin(response) != true) || !_account.TryAdd(response, _responses.Count == 0))
             {
                 _hasRefused = true;
                 return false;
             }
 
-            _eventCount += response.Events.Count;
-            if (joins)
+            if (isFull)
             {
                 _lastAdded!.Join(response);
                 return true;
@@ -285,7 +275,6 @@ internal sealed class ResponseQueue(int capacity, QueuedEvents events, WatcherWa
         }
 
         _account.BeginSending(item);
-        _eventCount -= item.Events.Count;
         _lastAdded = _responses.Count == 0 ? null : _lastAdded;
         return true;
     }

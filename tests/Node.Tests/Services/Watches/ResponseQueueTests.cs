@@ -69,48 +69,47 @@ public sealed class ResponseQueueTests
     }
 
     [Fact]
-    public void Responses_of_a_watch_are_merged_for_a_slow_client()
+    public void Each_write_has_its_own_response_until_the_queue_is_full()
     {
-        const int Revisions = 400;
-        var queue = new ResponseQueue(64, _events, _line, static _ => { });
-        for (int revision = 1; revision <= Revisions; revision++)
+        const int Capacity = 128;
+        var queue = new ResponseQueue(Capacity, _events, _line, static _ => { });
+        int revision = 1;
+        while (revision < 1000 && queue.TryAdd(EventAt(revision, watchId: 7)))
         {
-            Assert.True(queue.TryAdd(EventAt(revision, watchId: 7)));
+            revision++;
         }
 
-        Assert.True(queue.TryAdd(EventAt(Revisions + 1, watchId: 8)));
-        Assert.True(queue.TryAdd(new WatchResponse { Header = new ResponseHeader(), WatchId = 8, Canceled = true }));
-        List<WatchResponse> read = [];
-        while (queue.TryRead(out WatchResponse? response))
-        {
-            read.Add(response);
-        }
+        List<WatchResponse> read = TakeAll(queue);
 
-        Assert.InRange(read.Count, 2, Revisions / 10);
-        Assert.Equal(Enumerable.Range(1, Revisions).Select(revision => (long)revision), read[..^2].SelectMany(response => response.Events).Select(happened => happened.Kv.ModRevision));
-        Assert.All(read[..^2], response => Assert.Equal((7, response.Events[^1].Kv.ModRevision), (response.WatchId, response.Header.Revision)));
-        Assert.Equal((8, false, 8, true), (read[^2].WatchId, read[^2].Canceled, read[^1].WatchId, read[^1].Canceled));
+        Assert.Equal([.. Enumerable.Repeat(1, Capacity - 1), 32], read.Select(response => response.Events.Count));
+        Assert.Equal(Enumerable.Range(1, revision - 1), read.SelectMany(response => response.Events).Select(one => (int)one.Kv.ModRevision));
+        Assert.All(read, response => Assert.Equal(response.Events[^1].Kv.ModRevision, response.Header.Revision));
+    }
+
+    [Fact]
+    public void A_full_queue_merges_only_events_of_the_same_watch()
+    {
+        var queue = new ResponseQueue(1, _events, _line, static _ => { });
+        Assert.True(queue.TryAdd(EventAt(1, watchId: 7)));
+
+        Assert.False(queue.TryAdd(EventAt(2, watchId: 8)));
+        Assert.False(queue.TryAdd(new WatchResponse { Header = new ResponseHeader(), WatchId = 7, Canceled = true }));
+        Assert.True(queue.TryAdd(EventAt(2, watchId: 7)));
     }
 
     [Fact]
     public void The_last_fragment_keeps_its_header_and_later_responses_are_merged_again()
     {
-        var queue = new ResponseQueue(64, _events, _line, static _ => { });
-        for (int i = 0; i < 20; i++)
-        {
-            WatchResponse fragment = EventAt(1, watchId: 7);
-            fragment.Fragment = i < 19;
-            Assert.True(queue.TryAdd(fragment));
-        }
+        var queue = new ResponseQueue(2, _events, _line, static _ => { });
+        WatchResponse fragment = EventAt(1, watchId: 7);
+        fragment.Fragment = true;
+        Assert.True(queue.TryAdd(fragment) && queue.TryAdd(EventAt(1, watchId: 7)));
 
+        Assert.False(queue.TryAdd(EventAt(2, watchId: 7)));
+        Assert.True(queue.TryRead(out _));
         Assert.True(queue.TryAdd(EventAt(2, watchId: 7)) && queue.TryAdd(EventAt(3, watchId: 7)));
-        List<long> headers = [];
-        while (queue.TryRead(out WatchResponse? response))
-        {
-            headers.Add(response.Header.Revision);
-        }
 
-        Assert.Equal([.. Enumerable.Repeat(1L, 20), 3], headers);
+        Assert.Equal([1, 3], TakeAll(queue).Select(response => response.Header.Revision));
     }
 
     [Fact]
@@ -174,6 +173,17 @@ public sealed class ResponseQueueTests
         WatchId = watchId,
         Events = { new Event { Kv = new KeyValue { ModRevision = revision } } },
     };
+
+    private static List<WatchResponse> TakeAll(ResponseQueue queue)
+    {
+        List<WatchResponse> read = [];
+        while (queue.TryRead(out WatchResponse? response))
+        {
+            read.Add(response);
+        }
+
+        return read;
+    }
 
     private static async Task<List<long>> ReadAllAsync(ResponseQueue queue)
     {
