@@ -29,7 +29,7 @@ internal static class PeerQuestions
         }
         catch (EtcdException refusal)
         {
-            return new PeerAnswer<T>(refusal.Error);
+            return new PeerAnswer<T>(refusal.Error) { IsUnsent = refusal.IsUnsent };
         }
         catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {
@@ -45,6 +45,10 @@ internal static class PeerQuestions
             return new PeerAnswer<T>(new EtcdError(StatusCode.Internal, error.Message)) { IsUnreadable = true };
         }
     }
+
+    /// <summary>The failure of a call that has found no connection.</summary>
+    public static EtcdException Unsent(bool isStopped) =>
+        new(isStopped ? EtcdErrors.Stopped : EtcdErrors.TimeoutDueToConnectionLost) { IsUnsent = true };
 
     /// <summary>Protobuf and binary readers throw an <see cref="IOException"/>. Numbers and times out of range cause the others.</summary>
     private static bool IsMalformed(Exception error) => error is IOException or FormatException or ArgumentException or OverflowException;
@@ -71,6 +75,9 @@ internal sealed class PeerAnswer<T>
 
     /// <summary>The member counts as silent, but it runs. This matters to a check that passes over members that are down.</summary>
     public bool IsUnreadable { get; init; }
+
+    /// <inheritdoc cref="EtcdException.IsUnsent"/>
+    public bool IsUnsent { get; init; }
 
     /// <exception cref="EtcdException">There is no answer.</exception>
     public T ValueOrThrow() => Value ?? throw new EtcdException(Error!);

@@ -99,8 +99,11 @@ public sealed class CallTests
     {
         await using var a = new TestPeer(1);
         a.Transport.SetPeers([new PeerAddress(2, [new Uri("http://127.0.0.1:1")])]);
-        Assert.Equal(StatusCode.Unavailable, (await FailAsync(a.Transport.CallAsync(2, PeerMethod.Members, default, default))).Error.Code);
-        Assert.Equal(StatusCode.Unavailable, (await FailAsync(a.Transport.CallAsync(3, PeerMethod.Members, default, default))).Error.Code);
+        foreach (ulong member in (ulong[])[2, 3])
+        {
+            EtcdException failure = await FailAsync(a.Transport.CallAsync(member, PeerMethod.Members, default, default));
+            Assert.Equal((StatusCode.Unavailable, true), (failure.Error.Code, failure.IsUnsent));
+        }
     }
 
     [Fact]
@@ -119,7 +122,8 @@ public sealed class CallTests
         Task<ReadOnlyMemory<byte>> call = a.Transport.CallAsync(2, PeerMethod.Observe, default, default);
         await started.Task.Soon();
         await b.DisposeAsync();
-        Assert.Equal(StatusCode.Unavailable, (await FailAsync(call)).Error.Code);
+        EtcdException failure = await FailAsync(call);
+        Assert.Equal((StatusCode.Unavailable, false), (failure.Error.Code, failure.IsUnsent));
 
         await using var again = new TestPeer(2, port: b.Port);
         await a.UntilAsync(links => links[0].IsConnected);

@@ -74,7 +74,10 @@ internal sealed class MemberUpdater(
     private static bool IsInconclusive(EtcdError? error) =>
         error == EtcdErrors.TimeoutDueToConnectionLost || error == EtcdErrors.Timeout || error == EtcdErrors.Stopped;
 
-    /// <summary>Returns the final answer. It is null if the leader lacks the call, and if the proposal has ended.</summary>
+    /// <summary>
+    /// Returns the final answer. It is null if the leader lacks the call, and if the proposal has ended. A refusal says that nothing has
+    /// changed, so none is final after a call that was sent and not answered.
+    /// </summary>
     private async Task<ApplyResult?> RepeatAsync(MembershipChange change, Proposal own, CancellationToken cancellation)
     {
         ulong? doubtfulFrom = null;
@@ -92,28 +95,23 @@ internal sealed class MemberUpdater(
             if (state.LeaderId is not 0 and ulong leader)
             {
                 own.TimeoutError = EtcdErrors.Timeout;
-                ApplyResult answer = await AskAsync(leader, change with { CallerIndex = index }, cancellation);
+                (ApplyResult answer, bool isSent) = await AskAsync(leader, change with { CallerIndex = index }, cancellation);
                 if (IsInconclusive(answer.Error))
                 {
-                    doubtfulFrom ??= index;
+                    doubtfulFrom ??= isSent ? index : null;
                 }
                 else if (answer.Error == EtcdErrors.NotLeader)
                 {
                     cutOffSinceMs = null;
                 }
-                else if (answer.Error?.Code != StatusCode.Unimplemented)
+                else if (answer.Error is null || doubtfulFrom is null)
                 {
-                    return answer;
-                }
-                else if (doubtfulFrom is null || await reads.TryCatchUpAsync(cancellation))
-                {
-                    // The read round has applied what a previous leader may have appended.
-                    return null;
+                    return answer.Error?.Code == StatusCode.Unimplemented ? null : answer;
                 }
             }
 
             // If the leader or this member waits for its restart, no answer can come. This member then judges as the leader would.
-            EtcdError? refusal = updates.FindRefusal(change);
+            EtcdError? refusal = doubtfulFrom is null ? updates.FindRefusal(change) : null;
             cutOffSinceMs = refusal is null ? null : cutOffSinceMs ?? clock.NowMs;
             if (clock.NowMs - cutOffSinceMs >= reads.ElectionTimeoutMs)
             {
@@ -126,16 +124,16 @@ internal sealed class MemberUpdater(
         return null;
     }
 
-    private async Task<ApplyResult> AskAsync(ulong leader, MembershipChange change, CancellationToken cancellation)
+    private async Task<(ApplyResult Answer, bool IsSent)> AskAsync(ulong leader, MembershipChange change, CancellationToken cancellation)
     {
         if (leader == identity.MemberId)
         {
-            return await AppendAsync(change, cancellation);
+            return (await AppendAsync(change, cancellation), true);
         }
 
         PeerAnswer<MemberUpdateResponse> answer = await peers.AskAsync(
             leader, PeerMethod.MemberUpdate, change.Encode(), MemberUpdateResponse.Parser.ParseFrom, Timeout.InfiniteTimeSpan, clock.Time, cancellation);
-        return answer.Error is { } error ? ApplyResult.Failed(error) : ApplyResult.Ok(answer.Value!);
+        return (answer.Error is { } error ? ApplyResult.Failed(error) : ApplyResult.Ok(answer.Value!), !answer.IsUnsent);
     }
 
     /// <summary>

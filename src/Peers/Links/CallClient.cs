@@ -1,7 +1,6 @@
 using System.Net;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
-using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Peers.Links;
 
@@ -19,7 +18,7 @@ internal sealed class CallClient(ulong peer, PeerRoute route, PeerContext contex
         CallConnection? connection = await ConnectAsync().WaitAsync(cancellation);
         if (connection is null)
         {
-            throw new EtcdException(_stop.IsCancellationRequested ? EtcdErrors.Stopped : EtcdErrors.TimeoutDueToConnectionLost);
+            throw PeerQuestions.Unsent(_stop.IsCancellationRequested);
         }
 
         return await connection.CallAsync(method, request, cancellation);

@@ -114,7 +114,7 @@ internal sealed class CallConnection
         {
             if (_closed)
             {
-                throw new EtcdException(EtcdErrors.TimeoutDueToConnectionLost);
+                throw PeerQuestions.Unsent(isStopped: false);
             }
 
             NoteUseLocked();

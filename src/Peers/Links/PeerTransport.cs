@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 
 namespace WebEtcd.Peers.Links;
@@ -116,7 +115,7 @@ internal sealed class PeerTransport : IPeerTransport
     /// <inheritdoc />
     public Task<ReadOnlyMemory<byte>> CallAsync(ulong memberId, PeerMethod method, ReadOnlyMemory<byte> request, CancellationToken cancellation) =>
         Find(memberId)?.CallAsync(method, request, cancellation)
-        ?? Task.FromException<ReadOnlyMemory<byte>>(new EtcdException(_stopTask is not null ? EtcdErrors.Stopped : EtcdErrors.TimeoutDueToConnectionLost));
+        ?? Task.FromException<ReadOnlyMemory<byte>>(PeerQuestions.Unsent(isStopped: _stopTask is not null));
 
     /// <inheritdoc />
     public void DiscardUnsent(string reason) => Array.ForEach(_links, link => link.DiscardUnsent(reason));

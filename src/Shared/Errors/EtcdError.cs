@@ -13,6 +13,9 @@ public sealed class EtcdException(EtcdError error) : Exception(error.Message)
 {
     public EtcdError Error { get; } = error;
 
+    /// <summary>True if a call to another member has found no connection, and so cannot have had an effect there.</summary>
+    public bool IsUnsent { get; init; }
+
     public EtcdException(StatusCode code, string message)
         : this(new EtcdError(code, message))
     {

@@ -22,8 +22,11 @@ internal sealed class RedialWorld(int seed, int voters) : SimulatedWorld(seed, W
     /// <summary>Injected bug: a repeated call does not say how far its caller has come.</summary>
     public bool RepeatsBlindly { get; init; }
 
-    /// <summary>Whether the leader lacks the call.</summary>
-    public bool IsEarlierRelease { get; init; }
+    /// <summary>An error that every further call gets in place of the leader's answer.</summary>
+    public EtcdError? Refusal { get; set; }
+
+    /// <summary>The members whose update was sent in a call that has got no answer.</summary>
+    public HashSet<ulong> Unanswered { get; } = [];
 
     public override NodeEnvironment Adjust(NodeEnvironment environment, SimulatedMember member) => environment with
     {
@@ -60,17 +63,22 @@ internal sealed class RedialWorld(int seed, int voters) : SimulatedWorld(seed, W
                 return await base.CallAsync(memberId, method, request, cancellation);
             }
 
-            if (_world.IsEarlierRelease)
+            if (_world.Refusal is { } refusal)
             {
-                throw new EtcdException(StatusCode.Unimplemented, "unknown method");
+                throw new EtcdException(refusal);
             }
 
-            Uri url = UrlOf(memberId) ?? throw new EtcdException(EtcdErrors.TimeoutDueToConnectionLost);
+            Uri url = UrlOf(memberId) ?? throw PeerQuestions.Unsent(isStopped: false);
             request = _world.RepeatsBlindly ? (MembershipChange.Decode(request.Span) with { CallerIndex = ulong.MaxValue }).Encode() : request;
             Task<ReadOnlyMemory<byte>> call = base.CallAsync(memberId, method, request, cancellation);
             await Task.WhenAny(call);
-            bool isLost = UrlOf(memberId) != url || _world.Scheduler.Chance(_world.LostPercent);
-            return isLost ? throw new EtcdException(EtcdErrors.TimeoutDueToConnectionLost) : await call;
+            if (UrlOf(memberId) != url || _world.Scheduler.Chance(_world.LostPercent))
+            {
+                _world.Unanswered.Add(MembershipChange.Decode(request.Span).Member.Id);
+                throw new EtcdException(EtcdErrors.TimeoutDueToConnectionLost);
+            }
+
+            return await call;
         }
 
         private bool Arrives(Message message) => IsConnected(message.To)

@@ -10,12 +10,14 @@ namespace WebEtcd.Simulation.Tests.Updates;
 
 /// <summary>
 /// Updates the peer URLs of three voters through random members. An update that succeeds is in the log once, and one that is refused never.
-/// None times out, and the cluster keeps its quorum.
+/// Only one with an unanswered call times out, and none such is refused. The cluster keeps its quorum.
 /// </summary>
 [Trait(Needs.Trait, Needs.Time)]
 public sealed class UpdateTests
 {
     private const string Twice = "an update is applied twice";
+
+    private static readonly EtcdError UnknownMethod = new(StatusCode.Unimplemented, "unknown method");
 
     public static TheoryData<int> SeedData => [.. SeedRange.Of("WEBETCD_SIM_SEEDS", 24)];
 
@@ -40,7 +42,7 @@ public sealed class UpdateTests
     [Fact]
     public void A_leader_without_the_call_leaves_the_update_to_the_follower()
     {
-        var world = new RedialWorld(1, voters: 3) { IsEarlierRelease = true };
+        var world = new RedialWorld(1, voters: 3) { Refusal = UnknownMethod };
         ulong follower = (Settle(world) % 3) + 1;
 
         Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
@@ -111,6 +113,48 @@ public sealed class UpdateTests
         Assert.Equal(1, CountEntries(world, "moved"));
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void After_a_lost_answer_no_refusal_of_a_leader_is_final(bool isEarlierRelease, bool catchesUp)
+    {
+        var world = new RedialWorld(1, voters: 3) { LostPercent = 100 };
+        ulong follower = world.DeafId = (Settle(world) % 3) + 1;
+        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
+        world.Addresses.AddName(follower, "moved");
+        world.RunUntil(() => world.Unanswered.Count > 0);
+
+        world.Refusal = isEarlierRelease ? UnknownMethod : EtcdErrors.MemberNotFound;
+        world.RunFor(200 * WorldSettings.Millisecond);
+        world.DeafId = catchesUp ? 0 : follower;
+        world.RunUntil(() => update.IsCompleted);
+
+        Assert.Equal(catchesUp ? null : EtcdErrors.Timeout.Message, update.Exception?.InnerException!.Message);
+        Assert.True(!catchesUp || ResultOf(update) is not null);
+        Assert.Equal(1, CountEntries(world, "moved"));
+    }
+
+    /// <summary>The leader waits for its restart, so the follower would refuse the update of the third member.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_follower_refuses_in_place_of_its_leader_only_if_no_call_was_sent(bool isSent)
+    {
+        var world = new RedialWorld(1, voters: 3) { LostPercent = 100 };
+        ulong leader = Settle(world), follower = (leader % 3) + 1, third = (follower % 3) + 1;
+        Task<MemberUpdateResponse?> first = Begin(world, leader, leader, "first");
+        world.RunUntil(() => isSent || !world.Members[follower].Life!.Port.IsConnected(leader));
+
+        Task<MemberUpdateResponse?> second = Begin(world, follower, third, "second");
+        world.RunUntil(() => second.IsCompleted);
+
+        Assert.Equal((true, isSent), (first.IsCompletedSuccessfully, world.Unanswered.Contains(third)));
+        string expected = isSent ? EtcdErrors.Timeout.Message : "etcdserver: unhealthy cluster";
+        Assert.StartsWith(expected, second.Exception?.InnerException!.Message, StringComparison.Ordinal);
+    }
+
     private static string? FindViolation(RedialWorld world, bool areAliases, bool together)
     {
         Settle(world);
@@ -137,6 +181,16 @@ public sealed class UpdateTests
         {
             int entries = CountEntries(world, $"new{target}");
             string? error = update.Exception?.InnerException!.Message;
+            if (entries <= 1 && error is not null && world.Unanswered.Contains(target))
+            {
+                if (error != EtcdErrors.Timeout.Message)
+                {
+                    return $"an update fails with '{error}' after an unanswered call";
+                }
+
+                continue;
+            }
+
             if (entries != (error is null ? 1 : 0))
             {
                 return entries > 1 ? Twice : $"{entries} entries have an update that ends with '{error}'";
