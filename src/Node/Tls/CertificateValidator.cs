@@ -102,6 +102,13 @@ internal sealed class CertificateValidator(TlsOptions options, ILogger logger, S
     public IEnumerable<X509Certificate2> FindAuthoritiesInUse(IEnumerable<X509Certificate2> own) =>
         ReadOtherAuthorities() is { Count: > 0 } authorities ? _inUse.Of(authorities, own) : [];
 
+    /// <summary>Returns all authorities that the port trusts. They are the same objects until a file changes.</summary>
+    public X509Certificate2[] ReadAuthorities()
+    {
+        IEnumerable<X509Certificate2> ofSecret = (secret?.Read().Generations ?? []).Select(generation => generation.Of(kind).Certificate);
+        return [.. ReadOtherAuthorities() ?? [], .. ofSecret];
+    }
+
     private bool HasNameList => options.AllowedCommonNames.Count > 0 || options.AllowedHostnames.Count > 0;
 
     /// <summary>The system returns only one name of an address, so the names of the members that have this address count too.</summary>

@@ -23,7 +23,7 @@ internal sealed class TlsContext
     private readonly CipherSuitesPolicy? _suites;
     private readonly List<ReloadedFile<CertificateFile>> _ownFiles = [];
     private readonly string[] _issuedHosts = [];
-    private volatile NamedIssuers? _namedIssuers;
+    private readonly IssuerNames _issuerNames = new();
 
     /// <param name="kind">Who connects to the port.</param>
     /// <param name="names">Host names and addresses for a generated or issued certificate.</param>
@@ -147,7 +147,9 @@ internal sealed class TlsContext
         IPAddress? address = comparesAddress && !_options.SkipsClientSan ? (remote as IPEndPoint)?.Address : null;
         return new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = InvitesCertificate ? WithIssuerNames(_serverCertificate()) : _serverCertificate().Context,
+            ServerCertificateContext = asksForCertificate
+                ? _issuerNames.AddTo(_serverCertificate(), _validator.ReadAuthorities())
+                : _serverCertificate().Context,
             ClientCertificateRequired = asksForCertificate,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) => !asksForCertificate || (certificate is null && !requiresCertificate) || AcceptOrLog(
                 remote?.ToString(),
@@ -192,27 +194,6 @@ internal sealed class TlsContext
         return () => files.Current;
     }
 
-    /// <summary>Names the authorities of users in the handshake. Otherwise a browser would ask its user to choose among unrelated certificates.</summary>
-    private SslStreamCertificateContext WithIssuerNames(CertificateFile own)
-    {
-        // Windows can name only the authorities of a system store.
-        if (OperatingSystem.IsWindows())
-        {
-            return own.Context;
-        }
-
-        ClusterSecret secret = _secret!.Read();
-        if (_namedIssuers is not { } named || named.Own != own.Context || !ReferenceEquals(named.Secret, secret))
-        {
-            X509Certificate2Collection issuers = [.. secret.Generations.Select(generation => generation.Clients.Certificate)];
-            var trust = SslCertificateTrust.CreateForX509Collection(issuers, sendTrustInHandshake: true);
-            var context = SslStreamCertificateContext.Create(own.Context.TargetCertificate, [.. own.Chain.Skip(1)], offline: true, trust);
-            _namedIssuers = named = new NamedIssuers(own.Context, secret, context);
-        }
-
-        return named.Context;
-    }
-
     private bool AcceptOrLog(string? remote, string? reason, Action<string>? rejected)
     {
         if (reason is not null)
@@ -223,8 +204,6 @@ internal sealed class TlsContext
 
         return reason is null;
     }
-
-    private sealed record NamedIssuers(SslStreamCertificateContext Own, ClusterSecret Secret, SslStreamCertificateContext Context);
 }
 
 internal static partial class TlsLog
