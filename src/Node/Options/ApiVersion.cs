@@ -5,10 +5,10 @@ namespace WebEtcd.Node.Options;
 /// <summary>The versions that this node reports.</summary>
 internal static class ApiVersion
 {
-    /// <summary>The etcd release whose API this is. Clients check it for features.</summary>
-    public const string EtcdServer = "3.5.30";
+    /// <summary>Clients check it for features. With <c>RejectOldCluster</c>, the Go client 3.7 demands at least 3.6.</summary>
+    public const string EtcdServer = "3.6.17";
 
-    /// <summary>The cluster version of that release.</summary>
+    /// <summary>It is replicated and stored in backups, which etcd 3.5 must restore. An etcd also has a lower one during its upgrade.</summary>
     public const string EtcdCluster = "3.5.0";
 
     /// <summary>Shown before the cluster has agreed on a version, as in etcd.</summary>

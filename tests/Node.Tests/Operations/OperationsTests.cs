@@ -39,7 +39,7 @@ public sealed class OperationsTests : IAsyncLifetime
     public async Task The_version_is_that_of_etcd_and_the_header_that_of_WebEtcd()
     {
         HttpResponseMessage answer = await _client.GetAsync("/version");
-        Assert.Equal("{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}", await answer.Content.ReadAsStringAsync());
+        Assert.Equal("{\"etcdserver\":\"3.6.17\",\"etcdcluster\":\"3.5.0\"}", await answer.Content.ReadAsStringAsync());
         Assert.Equal("application/json", answer.Content.Headers.ContentType!.ToString());
         Assert.Matches(@"^\d+\.\d+\.\d+", Assert.Single(answer.Headers.GetValues("WebEtcd-Version")));
         _node.ClusterVersion = null;

@@ -112,7 +112,7 @@ public sealed class AccessServiceTests
         NodeSetting level = configuration.Settings.Single(setting => setting.Name == "log-level");
         Assert.Equal(("warn", "info", SettingOrigin.Flag, "--log-level"), (level.Value, level.Default, level.Origin, level.Place));
         Assert.Equal(SettingOrigin.Default, configuration.Settings.Single(setting => setting.Name == "max-txn-ops").Origin);
-        Assert.Contains(configuration.Versions, fact => fact.Value == "3.5.30");
+        Assert.Contains(configuration.Versions, fact => fact.Value == "3.6.17");
         Assert.Contains(configuration.Limits, fact => fact is { Name: "Operations per transaction", Value: "128" });
     }
 

@@ -82,7 +82,7 @@ async function leases(client) {
 }
 
 async function upkeep(client) {
-  await step('status', async () => (await client.maintenance.status()).version.split('.').slice(0, 2));
+  await step('status', async () => (await client.maintenance.status()).version.split('.')[0]);
   await step('members', async () => (await client.cluster.memberList({})).members.map(member => [member.name, member.clientURLs]));
   await step('alarms', async () => (await client.maintenance.alarm({ action: 'Get' })).alarms.length);
   await step('a bad member', () => client.cluster.memberAdd({ peerURLs: ['nowhere'] }));

@@ -144,7 +144,7 @@ def snapshot(client):
 
 
 def upkeep(client):
-    step('status', lambda: (client.status().version.split('.')[:2], client.status().leader.name, client.status().db_size > 0))
+    step('status', lambda: (client.status().version.split('.')[0], client.status().leader.name, client.status().db_size > 0))
     step('members', lambda: [(m.name, m.peer_urls != [], m.client_urls) for m in client.members])
     step('update a member', lambda: [m.update(m.peer_urls) for m in client.members])
     step('alarms of a member', lambda: [list(m.active_alarms) for m in client.members])
