@@ -1,14 +1,12 @@
-using System.Runtime.InteropServices;
+using System.Buffers;
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Consensus;
 
 internal static class EntryPayload
 {
-    // Transactions can be nested, and each level takes two messages. Protobuf's default limit of 100 is too low for the allowed depth.
-    private const int MaxRecursion = 1000;
-
     // Smaller values are not worth sharing, and larger ones are in the large object heap, where the garbage collector does not move them.
     private const int MinSharedValueBytes = 2048;
     private const int MaxSharedValueBytes = 84_000;
@@ -33,18 +31,8 @@ internal static class EntryPayload
     }
 
     /// <exception cref="InvalidProtocolBufferException">The entry is not a request: the log is damaged.</exception>
-    public static InternalRaftRequest Decode(ReadOnlyMemory<byte> payload)
-    {
-        try
-        {
-            // Only the stream parser accepts a higher recursion limit, but it allocates 4 KB for each entry.
-            return InternalRaftRequest.Parser.ParseFrom(payload.Span);
-        }
-        catch (InvalidProtocolBufferException)
-        {
-            return DecodeDeeplyNested(payload);
-        }
-    }
+    public static InternalRaftRequest Decode(ReadOnlyMemory<byte> payload) =>
+        NestedMessages.Parse(InternalRaftRequest.Parser, new ReadOnlySequence<byte>(payload));
 
     /// <summary>The field number of the request's type, without decoding it; 0 for no request. Exact only for numbers below 16.</summary>
     public static int RequestFieldOf(ReadOnlySpan<byte> payload)
@@ -58,15 +46,5 @@ internal static class EntryPayload
 
         position++;
         return position < payload.Length ? payload[position] >> 3 : 0;
-    }
-
-    private static InternalRaftRequest DecodeDeeplyNested(ReadOnlyMemory<byte> payload)
-    {
-        MemoryMarshal.TryGetArray(payload, out ArraySegment<byte> bytes);
-        using var stream = new MemoryStream(bytes.Array ?? [], bytes.Offset, bytes.Count, writable: false);
-        using var input = CodedInputStream.CreateWithLimits(stream, int.MaxValue, MaxRecursion);
-        var request = new InternalRaftRequest();
-        request.MergeFrom(input);
-        return request;
     }
 }

@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Following;
 
@@ -41,7 +42,7 @@ internal static class SourceMethods
             Marshal(response));
 
     private static Marshaller<T> Marshal<T>(MessageParser<T> parser)
-        where T : class, IMessage<T> => new(Write, context => parser.ParseFrom(context.PayloadAsReadOnlySequence()));
+        where T : class, IMessage<T> => new(Write, context => NestedMessages.Parse(parser, context.PayloadAsReadOnlySequence()));
 
     private static void Write(IMessage message, SerializationContext context)
     {

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -61,7 +60,7 @@ internal sealed partial class FailedLogins(TimeProvider time, ILogger<FailedLogi
     {
         string stored = user is null or { Options.NoPassword: true } ? "" : user.Password.ToBase64();
         string text = $"{WithoutPort(context.Peer)} {stored} {name.Length} {name} {password}";
-        return Convert.ToBase64String(HMACSHA256.HashData(_digestKey, Encoding.UTF8.GetBytes(text)));
+        return Convert.ToBase64String(HMACSHA256.HashData(_digestKey, PasswordText.Encode(text)));
     }
 
     /// <summary>If the guess has failed before, counts it for its user only, and returns true.</summary>

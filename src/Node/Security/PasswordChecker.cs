@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -32,7 +33,7 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
     /// <exception cref="EtcdException">The password is too long.</exception>
     public async ValueTask<string> HashAsync(string password, CancellationToken cancellation)
     {
-        byte[] bytes = Encoding.UTF8.GetBytes(password);
+        byte[] bytes = PasswordText.Encode(password);
         if (bytes.Length > PasswordHash.MaxPasswordBytes)
         {
             throw new EtcdException(TooLong);
@@ -59,7 +60,7 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
 
         bool Verify()
         {
-            bool fits = PasswordHash.Verify(Encoding.UTF8.GetBytes(password), hasPassword ? hash : _hashForUnknownUsers.Value);
+            bool fits = PasswordHash.Verify(PasswordText.Encode(password), hasPassword ? hash : _hashForUnknownUsers.Value);
             if (!fits || !hasPassword)
             {
                 return false;
@@ -82,7 +83,7 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
         && time.GetElapsedTime(cached.Since) < CacheDuration
         && CryptographicOperations.FixedTimeEquals(cached.Digest, digest);
 
-    private byte[] DigestOf(string hash, string password) => HMACSHA256.HashData(_digestKey, Encoding.UTF8.GetBytes(hash + "\n" + password));
+    private byte[] DigestOf(string hash, string password) => HMACSHA256.HashData(_digestKey, PasswordText.Encode(hash + "\n" + password));
 
     private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation)
     {
@@ -106,7 +107,7 @@ internal static partial class PasswordHash
     public const int MaxPasswordBytes = 72;
 
     /// <summary>Hashes with a new salt, in about 2^cost steps: tens of milliseconds for a cost of 10.</summary>
-    public static string Of(ReadOnlySpan<byte> password, int cost) => BCrypt.Net.BCrypt.HashPassword(Encoding.UTF8.GetString(password), cost);
+    public static string Of(ReadOnlySpan<byte> password, int cost) => Hash(password, BCrypt.Net.BCrypt.GenerateSalt(cost));
 
     /// <summary>Hashes with a salt that is derived from a seed, so that several machines compute the same hash.</summary>
     public static string Of(string password, int cost, ReadOnlySpan<byte> seed)
@@ -126,7 +127,12 @@ internal static partial class PasswordHash
         return Convert.TryFromBase64String(text, hash, out int length) && IsValid(Encoding.ASCII.GetString(hash[..length]));
     }
 
-    public static bool Verify(ReadOnlySpan<byte> password, string hash) => BCrypt.Net.BCrypt.Verify(Encoding.UTF8.GetString(password), hash);
+    public static bool Verify(ReadOnlySpan<byte> password, string hash) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(Hash(password, hash)), Encoding.ASCII.GetBytes(hash));
+
+    private static string Hash(ReadOnlySpan<byte> password, string settings) => Utf8.IsValid(password)
+        ? BCrypt.Net.BCrypt.HashPassword(Encoding.UTF8.GetString(password), settings)
+        : RawBcrypt.Hash(password, settings);
 
     [GeneratedRegex(@"\A\$2[abxy]\$(0[4-9]|[12][0-9]|3[01])\$[./A-Za-z0-9]{53}\z")]
     private static partial Regex BcryptPattern();

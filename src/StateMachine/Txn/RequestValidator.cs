@@ -11,8 +11,8 @@ namespace WebEtcd.StateMachine.Txn;
 /// </summary>
 public static class RequestValidator
 {
-    /// <summary>Maximum depth of nested transactions. The default limit of operations does not allow such a depth in any case.</summary>
-    private const int MaxDepth = 200;
+    /// <summary>Maximum depth of nested transactions. It is the most that the default limit of operations allows, and holds for any limit.</summary>
+    public const int MaxDepth = 128;
 
     private static readonly EtcdError _streamSort = new(StatusCode.Unimplemented, "RangeStream does not support custom sort orders");
     private static readonly EtcdError _streamFilters = new(StatusCode.Unimplemented, "RangeStream does not support revision filters");

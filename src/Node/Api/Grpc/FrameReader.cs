@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Compression;
 using System.IO.Pipelines;
+using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Http2;
 using WebEtcd.Node.Api.Counting;
@@ -231,14 +232,7 @@ internal sealed class FrameReader(
         }
 
         _objects = Counter?.AdmitProtobuf(parser, payload);
-        try
-        {
-            return parser.ParseFrom(payload);
-        }
-        catch (InvalidProtocolBufferException e)
-        {
-            throw new EtcdException(GrpcProtocolErrors.Malformed(e.Message.Contains("ended unexpectedly", StringComparison.Ordinal) ? "unexpected EOF" : e.Message));
-        }
+        return RequestParser.Parse(parser, payload);
     }
 
     private ReadOnlySequence<byte> Decompress(in ReadOnlySequence<byte> payload, byte flag)
@@ -300,6 +294,15 @@ internal static class GzipMessages
 
     private const int ChunkBytes = 16 * 1024;
 
+    /// <summary>
+    /// <see cref="GZipStream"/> takes the end of its input for the end of the stream, and ignores bytes after the stream. So a further gzip
+    /// member with this content is appended to each message. The output ends with it only if the message is whole.
+    /// </summary>
+    private static readonly byte[] EndMark = RandomNumberGenerator.GetBytes(16);
+    private static readonly byte[] CompressedEndMark = Compress(EndMark).ToArray();
+
+    private static readonly EtcdError NotWhole = GrpcProtocolErrors.BadCompression("it is not a whole gzip stream");
+
     /// <summary>The size of a message after decompression, as its last four bytes name it; at most the limit.</summary>
     public static long BytesOf(in ReadOnlySequence<byte> compressed, int limitBytes)
     {
@@ -309,32 +312,37 @@ internal static class GzipMessages
     }
 
     /// <summary>Decompresses a message, and stops at the limit.</summary>
-    /// <exception cref="EtcdException">The message is not gzip, or exceeds the limit.</exception>
+    /// <exception cref="EtcdException">The message is not whole gzip, or exceeds the limit.</exception>
     public static ReadOnlySequence<byte> Decompress(in ReadOnlySequence<byte> compressed, int limitBytes)
     {
         var output = new ArrayBufferWriter<byte>(ChunkBytes);
         try
         {
-            using var input = new MemoryStream(compressed.ToArray(), writable: false);
+            byte[] marked = new byte[compressed.Length + CompressedEndMark.Length];
+            compressed.CopyTo(marked);
+            CompressedEndMark.CopyTo(marked, compressed.Length);
+            using var input = new MemoryStream(marked, writable: false);
             using var gzip = new GZipStream(input, CompressionMode.Decompress);
             while (true)
             {
                 int read = gzip.Read(output.GetSpan(ChunkBytes));
                 if (read == 0)
                 {
-                    return new ReadOnlySequence<byte>(output.WrittenMemory);
+                    return !compressed.IsEmpty && output.WrittenSpan.EndsWith(EndMark)
+                        ? new ReadOnlySequence<byte>(output.WrittenMemory[..^EndMark.Length])
+                        : throw new EtcdException(NotWhole);
                 }
 
                 output.Advance(read);
-                if (output.WrittenCount > limitBytes)
+                if (output.WrittenCount - EndMark.Length > limitBytes)
                 {
                     throw new EtcdException(GrpcProtocolErrors.TooLargeDecompressed(limitBytes));
                 }
             }
         }
-        catch (InvalidDataException e)
+        catch (InvalidDataException)
         {
-            throw new EtcdException(GrpcProtocolErrors.BadCompression(e.Message));
+            throw new EtcdException(NotWhole);
         }
     }
 
