@@ -66,9 +66,10 @@ internal sealed class EtcdutlDirectory(string root, string? logDirectory)
         MoveLogIntoMember();
         Rename(Member, Pending);
         RestoreResult result;
+        List<string> remarks = [];
         try
         {
-            result = await RestoreAsync(node);
+            result = await RestoreAsync(node, remarks.Add);
         }
         catch when (!Directory.Exists(Member))
         {
@@ -77,7 +78,8 @@ internal sealed class EtcdutlDirectory(string root, string? logDirectory)
         }
 
         return $"Converted the data that etcdutl has restored: revision {result.Record.StartRevision}, {PlaceText.CountOf(result.KeyCount, "key")}, "
-            + $"{PlaceText.CountOf(log.Founders.Count, "member")}. The original is in {KeepOriginal()}; this node does not use it";
+            + $"{PlaceText.CountOf(log.Founders.Count, "member")}. {string.Concat(remarks.Select(remark => remark + ' '))}"
+            + $"The original is in {KeepOriginal()}; this node does not use it";
     }
 
     /// <summary>As etcd does, this reads the log in --wal-dir. It reads the one in <c>member</c> only if that directory has none.</summary>
@@ -127,12 +129,12 @@ internal sealed class EtcdutlDirectory(string root, string? logDirectory)
     }
 
     /// <summary>etcdutl has checked the hash and cut it off, and has raised the revision if it was asked to.</summary>
-    private async Task<RestoreResult> RestoreAsync(NodeOptions node)
+    private async Task<RestoreResult> RestoreAsync(NodeOptions node, Action<string> remark)
     {
         string database = DatabaseOf(Pending);
         using var file = BackupFile.Open(database);
         var place = new DirectoryPlace(Path.GetDirectoryName(database)!);
-        var restorer = new Restorer(place, key: null, new ScratchFiles(_disk, root), TimeProvider.System, static _ => { });
+        var restorer = new Restorer(place, key: null, new ScratchFiles(_disk, root), TimeProvider.System, remark);
         var request = new RestoreRequest(Bump: 0) { SkipsHashCheck = true };
         return await RestoreDirectory.FillAsync(node, target => restorer.RestoreAsync("db", file, request, target, CancellationToken.None));
     }

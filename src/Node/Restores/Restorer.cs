@@ -101,6 +101,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         {
             TimeMs = BackupName.FindTime(name)?.ToUnixTimeMilliseconds() ?? 0,
         };
+        ExplainNames(backup);
         return await WriteAsync(content, content.ChainOf(name), name, BeforeWriting(state, file.Length), request, target);
     }
 
@@ -174,10 +175,12 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             {
                 ChainFile start = plan.Base;
                 (IDiskFile file, long markMs) = await reading.Opened.GetAsync(start, () => OpenBaseAsync(reader, start, request, cancellation));
-                using var replay = new ChainReplay(reader, plan, new BackupReader(file), scratch, Rules);
+                var backup = new BackupReader(file);
+                using var replay = new ChainReplay(reader, plan, backup, scratch, Rules);
                 var path = new PiecePath(_store, plan, verdicts.IsUnusable);
                 RestoredState state = await replay.ReadAsync(path, $"revision {plan.Revision} of chain {chain.Name}", markMs, cancellation);
                 ExplainTables(replay);
+                ExplainNames(backup);
                 state = BeforeWriting(state with { TimeMs = timeMs }, file.Length);
                 RestoreResult result = await WriteAsync(content, chain, start.Backup!, state, request with { Chain = chain.Name }, target);
                 foreach (FileVerdict verdict in avoided.Select(verdicts.Of).OfType<FileVerdict>())
@@ -200,6 +203,18 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     {
         PieceHeader header = await reader.ReadHeaderAsync(start, cancellation);
         return (await reader.OpenBackupAsync(start, header, request.SkipsHashCheck, scratch, CheckCopy, cancellation), header.ToRevisionTimeMs);
+    }
+
+    private void ExplainNames(BackupReader backup)
+    {
+        // In this form, bash and zsh accept a name as an argument.
+        static string Quote(ByteString name) => $"$'{string.Concat(name.Select(one => Escape((char)one)))}'";
+        static string Escape(char one) => char.IsAsciiLetterOrDigit(one) || one is '-' or '_' or '.' ? $"{one}" : $"\\x{(int)one:x2}";
+
+        foreach (ChangedName change in backup.ChangedNames)
+        {
+            remark($"The name of the {change.Kind} {Quote(change.Old)} is not UTF-8, so it is restored as {Quote(change.New)}.");
+        }
     }
 
     private void ExplainTables(ChainReplay replay)

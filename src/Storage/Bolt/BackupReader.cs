@@ -32,6 +32,9 @@ public sealed class BackupReader
         }
     }
 
+    /// <summary>The names of users and roles that <see cref="Tables"/> has had to change. Empty before that call.</summary>
+    public IReadOnlyList<ChangedName> ChangedNames { get; private set; } = [];
+
     /// <summary>The last revision of the history, or that of the last compaction if it is higher. Reads no leases and no users.</summary>
     public long CurrentRevision()
     {
@@ -148,8 +151,10 @@ public sealed class BackupReader
     {
         IReadOnlyDictionary<string, byte[]> settings = _boltFile.ReadSmall(BackupSchema.Auth);
         var auth = new AuthTables { Enabled = settings.TryGetValue(BackupSchema.AuthEnabled, out byte[]? enabled) && enabled is [1] };
-        auth.Users.AddRange(_boltFile.Read(BackupSchema.AuthUsers).Select(user => User.Parser.ParseFrom(user.Value.Span)));
-        auth.Roles.AddRange(_boltFile.Read(BackupSchema.AuthRoles).Select(role => Role.Parser.ParseFrom(role.Value.Span)));
+        ChangedNames = AuthNames.AddTo(
+            auth,
+            _boltFile.Read(BackupSchema.AuthUsers).Select(user => user.Value.ToArray()),
+            _boltFile.Read(BackupSchema.AuthRoles).Select(role => role.Value.ToArray()));
         if (BackupSchema.TryReadNumber(settings.GetValueOrDefault(BackupSchema.AuthRevision), out ulong revision))
         {
             auth.Revision = revision;

@@ -13,6 +13,8 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
+using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.Disk;
 using static WebEtcd.Node.Tests.Backups.BackedUpNode;
@@ -45,6 +47,27 @@ public sealed partial class RestoreCommandTests : IDisposable
 
         Assert.Matches("one member, with the peer URL http://localhost:2380.*--initial-cluster", await RestoreAsync(["--at=latest"]));
         Assert.DoesNotContain("one member", await RestoreAsync(["--at=latest", "--initial-cluster=default=http://localhost:2380"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_restore_names_each_user_and_role_whose_name_it_changes()
+    {
+        await using BackedUpNode member = await StartAsync("data");
+        await member.Node.AddUserAsync("ann", "secret");
+        EtcdStateMachine machine = member.Node.Runtime.State.Machine;
+        StateTables tables = StateTables.Parser.ParseFrom(machine.DescribeTables());
+        tables.Auth.Users.Add(new User { Name = ByteString.CopyFrom([(byte)'j', 0xFC, (byte)'\'']) });
+        tables.Auth.Roles.Add(new Role { Name = ByteString.CopyFrom([0xE4]) });
+        using (FileStream file = File.Create(PathOf("latin1.db")))
+        {
+            new BackupWriter(tables.ToByteArray(), machine.Kv.OpenHistory()).Write(file.Write);
+        }
+
+        string output = await RunAsync(0, ["restore", PathOf("latin1.db"), "--skip-hash-check", "--data-dir", PathOf("restored")]);
+
+        Assert.Contains(@"user $'j\xfc\x27' is not UTF-8, so it is restored as $'j\xef\xbf\xbd\x27'", output, StringComparison.Ordinal);
+        Assert.Contains(@"role $'\xe4' is not UTF-8", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("'ann'", output, StringComparison.Ordinal);
     }
 
     [Fact]
