@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
@@ -20,6 +21,7 @@ internal sealed class BackupReadService(
     EtcdStateMachine stateMachine,
     StateReader reader,
     KeyReadBarrier reads,
+    ReadIndexCoordinator quorum,
     Authorizer authorizer,
     NodeStorage storage,
     MemoryBudget memory) : IBackupReadService
@@ -34,8 +36,7 @@ internal sealed class BackupReadService(
 
     public async ValueTask<BackupList> ListAsync(CallContext context)
     {
-        await reads.WaitForStateAsync(context);
-        await authorizer.RequireRootAsync(context);
+        await RequireConfirmedRootAsync(context);
         if (_place is null)
         {
             return new BackupList("", []);
@@ -73,9 +74,19 @@ internal sealed class BackupReadService(
 
     public async ValueTask<BackupComparison> CompareUploadAsync(BackupQuery query, Stream upload, CallContext context)
     {
-        await reads.WaitForStateAsync(context);
-        await authorizer.RequireRootAsync(context);
+        await RequireConfirmedRootAsync(context);
         return await ReadAsync(query, context, () => CreateOpener(query, requiresEncryption: false).OpenAsync(upload, context.Cancellation));
+    }
+
+    /// <summary>
+    /// A backup can be newer than this member's state, so the users in that state do not protect it. The quorum is needed also while
+    /// authentication is off here, because this member may have missed <c>auth enable</c>.
+    /// </summary>
+    private async ValueTask RequireConfirmedRootAsync(CallContext context)
+    {
+        await reads.WaitForStateAsync(context);
+        await quorum.ConfirmAsync(context);
+        await authorizer.RequireRootAsync(context);
     }
 
     private BackupOpener CreateOpener(BackupQuery query, bool requiresEncryption)
@@ -103,8 +114,8 @@ internal sealed class BackupReadService(
             await reads.WaitAsync(context);
             BackupComparison comparison = await LongWork.RunAsync(() => Compare(query, file, context.Cancellation), context.Cancellation);
 
-            // The caller may have lost the role meanwhile.
-            await authorizer.RequireRootAsync(context);
+            // The caller may have lost the role meanwhile, or authentication may have been enabled.
+            await RequireConfirmedRootAsync(context);
             return comparison;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or StorageException)
