@@ -11,9 +11,11 @@ data-dir: /var/lib/webetcd/data
 # Who does what, a line of JSON each:
 # audit-log: /var/log/webetcd/audit.log
 
-# A node listens on localhost. For other machines, name this one's address and a certificate that the group webetcd can read:
+# A node listens on localhost. For other machines, it needs this one's address, a certificate, and a password for the user root.
+# The password turns authentication on, so every client then needs a login. The group webetcd must be able to read the files.
 # listen-client-urls: https://0.0.0.0:2379
 # advertise-client-urls: https://etcd1.example.org:2379
+# root-password-file: /etc/webetcd/root.password
 # client-transport-security:
 #   cert-file: /etc/webetcd/server.pem
 #   key-file: /etc/webetcd/server.key

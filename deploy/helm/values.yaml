@@ -24,6 +24,7 @@ storage:
 
 auth:
   # Authentication is on before the first request is served. To turn it off, set false, and then run etcdctl auth disable.
+  # With false, and without tls.client.requireCertificates, everyone who reaches the client port can read and write all keys.
   enabled: true
   # Secret with root's first password. Default: the chart makes one with a random password.
   existingSecret: ""

@@ -12,7 +12,7 @@ OpenFileLimit.Raise();
 args = EtcdArguments.WithoutProgram(args);
 
 // The image cannot have /app as its working directory (see Publishing.targets). A directory that the user has chosen stays.
-if (Environment.GetEnvironmentVariable(ServerProgram.ImageVariable) is { } imageDirectory
+if (Environment.GetEnvironmentVariable(UnusedEtcdData.ImageVariable) is { } imageDirectory
     && Directory.Exists(imageDirectory)
     && Environment.CurrentDirectory == "/")
 {

@@ -25,6 +25,14 @@
 {{- if and .Values.auth.enabled .Values.config.follow -}}
   {{- fail "A standby cluster gets its users from its source: set auth.enabled=false together with config.follow." -}}
 {{- end -}}
+{{- if and (include "webetcd.sets" (list . "follow-cert-file")) .Values.tls.client.enabled .Values.tls.peer.enabled -}}
+  {{- if not (or .Values.tls.client.requireCertificates (include "webetcd.sets" (list . "allow-insecure-listen"))) -}}
+    {{- fail (cat
+      "With follow-cert-file, this cluster could serve its source's keys to clients without a certificate."
+      "Set tls.client.requireCertificates=true. If the source has users, set config.allow-insecure-listen=false instead."
+      "config.allow-insecure-listen=true accepts an open port.") -}}
+  {{- end -}}
+{{- end -}}
 {{- if .Values.ingress.enabled -}}
   {{- if not .Values.ingress.host -}}
     {{- fail "ingress.enabled needs ingress.host." -}}

@@ -15,7 +15,10 @@ advertise-client-urls: {{ $clientScheme }}://$(ETCD_NAME).{{ include "webetcd.do
 listen-peer-urls: {{ include "webetcd.peerScheme" . }}://0.0.0.0:2380
 initial-advertise-peer-urls: {{ include "webetcd.peerUrl" (list . "$(ETCD_NAME)") }}
 listen-metrics-urls: http://0.0.0.0:2381
-{{- if not (and .Values.tls.client.enabled .Values.tls.peer.enabled) }}
+{{- $isOpen := not (or .Values.auth.enabled .Values.tls.client.requireCertificates) }}
+{{- /* A standby with a certificate for its source must not serve the same keys to everyone by default. */}}
+{{- $mustChoose := or (include "webetcd.sets" (list . "follow-cert-file")) (include "webetcd.sets" (list . "allow-insecure-listen")) }}
+{{- if or (not (and .Values.tls.client.enabled .Values.tls.peer.enabled)) (and $isOpen (not $mustChoose)) }}
 allow-insecure-listen: "true"
 {{- end }}
 {{- if .Values.tls.client.enabled }}
@@ -53,6 +56,16 @@ backup-key-file: {{ ternary "" "/etc/webetcd/backup/key" (empty .keySecret) | qu
 {{- if .Values.ingress.enabled }}
 trusted-proxies: {{ join "," .Values.ingress.trustedProxies | quote }}
 {{- end }}
+{{- end }}
+
+{{/* Not empty if "config" or "extraEnv" gives a flag a value, even false. Takes a list: the root context and the flag. */}}
+{{- define "webetcd.sets" -}}
+{{- $values := (first .).Values -}}
+{{- $flag := last . -}}
+{{- if not (has (get $values.config $flag | toJson) (list "null" "\"\"")) }}true{{ end -}}
+{{- range $values.extraEnv -}}
+  {{- if eq (toString .name) (printf "ETCD_%s" ($flag | upper | replace "-" "_")) }}true{{ end -}}
+{{- end -}}
 {{- end }}
 
 {{/* The flags as variables, with those of the value "config" on top. */}}

@@ -19,9 +19,23 @@ internal static class S3Connection
 
     private const string MetadataVariable = "AWS_EC2_METADATA_DISABLED";
 
-    /// <exception cref="IOException">Keys or region are missing.</exception>
+    private static readonly string[] EndpointVariables = ["AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"];
+
+    /// <summary>For a bucket without an endpoint: an error message if the environment names one. It omits the URL, which may have keys.</summary>
+    /// <param name="flag">The flag that sets the endpoint.</param>
+    public static string? FindIgnoredEndpoint(Func<string, string?> readVariable, string flag) =>
+        Array.Find(EndpointVariables, name => !string.IsNullOrEmpty(readVariable(name))) is { } variable
+            ? $"{variable} is set, but has no effect, so requests would go to Amazon. Give its URL as {flag}. For Amazon S3, unset the variable."
+            : null;
+
+    /// <exception cref="IOException">Keys, region or endpoint are missing.</exception>
     public static AmazonS3Client Open(S3Settings settings, string bucket)
     {
+        if (settings.Endpoint is null && FindIgnoredEndpoint(ReadVariable, "--s3-endpoint (--backup-s3-endpoint for doctor)") is { } problem)
+        {
+            throw new IOException(problem);
+        }
+
         // Without this, the library would also read other data from the metadata service, such as defaults for the machine.
         Environment.SetEnvironmentVariable(MetadataVariable, "true");
         CredentialProfile? profile = ReadProfile();

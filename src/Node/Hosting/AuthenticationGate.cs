@@ -3,36 +3,55 @@ using WebEtcd.Node.Options;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
-using WebEtcd.StateMachine.Auth;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Hosting;
 
 /// <summary>
-/// Keeps a node with --tls-secret-file from serving other machines while authentication is off, since TLS alone leaves all keys open.
+/// Keeps a node from serving other machines while authentication is off, since TLS alone leaves all keys open.
 /// The client port opens after all hosted services have started. A new member learns only from a quorum whether authentication is on.
 /// </summary>
 internal sealed partial class AuthenticationGate(
-    NodeOptions options, AuthStore auth, ReadIndexCoordinator reads, FailStop failStop, TimeProvider time, ILogger<AuthenticationGate> logger)
-    : IHostedService, IFindingSource
+    NodeOptions options,
+    EtcdStateMachine machine,
+    ReadIndexCoordinator reads,
+    FailStop failStop,
+    TimeProvider time,
+    ILogger<AuthenticationGate> logger) : IHostedService, IFindingSource
 {
-    private const string Remedy = "Give all members --root-password-file, or require client certificates with --client-cert-auth.";
+    private const string CertificateStep = "require client certificates with --client-cert-auth and a CA (--trusted-ca-file or --tls-secret-file)";
+    private const string WaiverStep = "If only trusted programs reach the port, --allow-insecure-listen accepts it.";
+
+    private const string StepsOfNewCluster = $"Give all members --root-password-file, or {CertificateStep}. {WaiverStep}";
+    private const string StepsOfStandby = $"A standby gets its users from its source. If that has none, {CertificateStep}. {WaiverStep}";
+
+    /// <summary>--root-password-file would lock out the present clients.</summary>
+    private const string StepsOfUsedCluster = "To close the port without locking out the clients: "
+        + "1. Set --allow-insecure-listen, and start the member. "
+        + "2. Give the clients users ('etcdctl user add', 'etcdctl user grant-role'). "
+        + "3. Add the user root, and enable authentication ('etcdctl auth enable'). "
+        + "4. Remove that setting.";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
 
     private volatile bool _hasPassed;
 
-    private string Cause => $"Authentication is off, so any machine that reaches {UrlText.Of(TlsSecretFlags.FindUrlThatNeedsUsers(options)!)} "
+    private string Cause => $"Authentication is off, so any machine that reaches {UrlText.Of(TlsRules.FindUrlThatNeedsUsers(options)!)} "
         + "can read and write all keys.";
+
+    /// <summary>A store that was never written to has revision 1.</summary>
+    internal string Steps => ConfigFileAdvice.AddTo(
+        options.Follow.IsOn ? StepsOfStandby : machine.Kv.CurrentRevision > 1 ? StepsOfUsedCluster : StepsOfNewCluster, options);
 
     /// <exception cref="IOException">A quorum has confirmed that authentication is off.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         long warnedAt = time.GetTimestamp();
-        while (!auth.IsEnabled)
+        while (!machine.Auth.IsEnabled)
         {
             string? failure = await CatchUpAsync(cancellationToken);
-            if (auth.IsEnabled)
+            if (machine.Auth.IsEnabled)
             {
                 break;
             }
@@ -40,13 +59,13 @@ internal sealed partial class AuthenticationGate(
             // A copy gets its users from the followed cluster, at the end of its first copying.
             if (failure is null && !options.Follow.IsOn)
             {
-                throw new IOException($"{Cause} {Remedy} --allow-insecure-listen accepts the open port.");
+                throw new IOException($"{Cause} {Steps}");
             }
 
             if (time.GetElapsedTime(warnedAt) >= WarningInterval)
             {
                 warnedAt = time.GetTimestamp();
-                StaysClosed(failure is null ? "the source cluster has not enabled it yet" : $"no quorum can confirm it ({failure})");
+                StaysClosed(failure is null ? "the source cluster has not enabled it yet" : $"no quorum can confirm it ({failure})", Steps);
             }
 
             await Task.Delay(RetryInterval, time, cancellationToken);
@@ -58,7 +77,7 @@ internal sealed partial class AuthenticationGate(
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Root can turn authentication off while the node runs.</summary>
-    public IEnumerable<Finding> FindProblems() => auth.IsEnabled || !_hasPassed
+    public IEnumerable<Finding> FindProblems() => machine.Auth.IsEnabled || !_hasPassed
         ? []
         : [new Finding(FindingLevel.Warning, FindingCodes.KeysOpen, "All keys are open to other machines", Cause, "Run: etcdctl auth enable")];
 
@@ -76,8 +95,6 @@ internal sealed partial class AuthenticationGate(
         }
     }
 
-    [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "The client port stays closed until authentication is on: {Reason}. A new cluster needs --root-password-file or --client-cert-auth")]
-    private partial void StaysClosed(string reason);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The client port stays closed until authentication is on: {Reason}. {Steps}")]
+    private partial void StaysClosed(string reason, string steps);
 }

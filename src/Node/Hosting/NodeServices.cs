@@ -166,7 +166,7 @@ internal static partial class NodeServices
             services.AddHostedService<RootLogin>();
         }
 
-        if (TlsSecretFlags.FindUrlThatNeedsUsers(options) is not null)
+        if (TlsRules.FindUrlThatNeedsUsers(options) is not null)
         {
             services.AddSingleton<AuthenticationGate>();
             services.AddHostedService(p => p.GetRequiredService<AuthenticationGate>());

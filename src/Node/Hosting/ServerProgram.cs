@@ -31,9 +31,6 @@ namespace WebEtcd.Node.Hosting;
 /// </summary>
 internal static partial class ServerProgram
 {
-    /// <summary>Set only in the container image.</summary>
-    public const string ImageVariable = "WEBETCD_IMAGE_DIRECTORY";
-
     private const int Failed = 1;
     private const int BadOptions = 2;
     private const int MaxNamedFiles = 5;
@@ -54,19 +51,17 @@ internal static partial class ServerProgram
             return 0;
         }
 
-        IReadOnlyList<string> errors = parsed.Options is { } validOptions
-            ? [.. LogTargets.Check(validOptions.Log), .. AuditServices.Check(validOptions.Audit)]
-            : parsed.Errors;
-        if (errors.Count == 0)
+        IReadOnlyList<string> errors = parsed.Errors;
+        if (parsed.Options is { } options)
         {
-            string? imageRoot = Environment.GetEnvironmentVariable(ImageVariable) is null ? null : "/";
-            string[] warnings =
-            [
-                .. parsed.Warnings,
-                .. WebHostVariables.Warnings(variables),
-                .. UnusedEtcdData.Warnings(parsed.Options!, workingDirectory: "", imageRoot),
-            ];
-            return await RunAsync(parsed.Options!, warnings, signals, convertAsync);
+            string? imageRoot = variables.ContainsKey(UnusedEtcdData.ImageVariable) ? "/" : null;
+            (string[] Errors, string[] Warnings) etcdData = UnusedEtcdData.Check(options, workingDirectory: "", imageRoot);
+            errors = [.. etcdData.Errors, .. LogTargets.Check(options.Log), .. AuditServices.Check(options.Audit)];
+            if (errors.Count == 0)
+            {
+                string[] warnings = [.. parsed.Warnings, .. WebHostVariables.Warnings(variables), .. etcdData.Warnings];
+                return await RunAsync(options, warnings, signals, convertAsync);
+            }
         }
 
         // Without valid options there is no log, so these are plain lines.

@@ -26,9 +26,13 @@ internal static partial class ConfigFileAdvice
             : $"{message} With --config-file, write an option as a line of {file}: {string.Join(", ", lines)}.";
     }
 
-    /// <summary>The warning for a flag or a variable beside the file.</summary>
-    public static string ForIgnored(string place, string name, string value, string file) =>
-        $"{place} has no effect, since --config-file is given. Its line in {file} is {LineOf(name, value)}.";
+    /// <summary>Describes a flag or a variable beside the file.</summary>
+    public static IgnoredSetting ForIgnored(string place, string name, string value, string file)
+    {
+        string problem = $"{place} has no effect, since --config-file is given.";
+        string line = LineOf(name, value);
+        return new(name, value, $"{problem} Its line in {file} is {line}.", $"{problem} Add {line} to {file}, or remove {place}.");
+    }
 
     /// <summary>Only the value of a switch is repeated, because other values can be secret.</summary>
     private static string LineOf(string name, string value) => $"'{name}: {(KnownOptions.AllowsNoValue[name] ? value : "VALUE")}'";

@@ -268,7 +268,7 @@ internal sealed class TlsOptions
     public string? ClientCertFile { get; set; }
     public string? ClientKeyFile { get; set; }
 
-    /// <summary>File with the certificates of trusted authorities; null for the authorities that the system trusts.</summary>
+    /// <summary>File with the certificates of trusted authorities. Without it, only servers are verified by those of the system.</summary>
     public string? TrustedCaFile { get; set; }
     public string? CrlFile { get; set; }
     public bool ClientCertAuth { get; set; }

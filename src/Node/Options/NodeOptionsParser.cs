@@ -16,18 +16,24 @@ internal static class NodeOptionsParser
         var commandLine = CommandLine.Read(args, KnownOptions.AllowsNoValue);
         List<string> errors = commandLine.Errors;
         List<string> warnings = [];
-        UnknownNames unknown = new(errors, warnings);
+        IgnoredSettings ignored = new(errors, warnings);
+        UnknownNames unknown = new(errors, ignored);
+        bool isImage = env.ContainsKey(UnusedEtcdData.ImageVariable);
         string? path = commandLine.Values.GetValueOrDefault(KnownOptions.ConfigFile) ?? env.GetValueOrDefault(Flag.EnvironmentName(KnownOptions.ConfigFile));
         Dictionary<string, OptionValue>? file = null;
         if (!string.IsNullOrEmpty(path))
         {
-            warnings.AddRange(FindIgnored(commandLine, env, path));
+            foreach (IgnoredSetting setting in FindIgnored(commandLine, env, path, isImage))
+            {
+                ignored.Add(setting);
+            }
+
             file = ReadConfigFile(path, readFile ?? ConfigText.Read, errors, unknown);
         }
 
         IEnumerable<DocumentValue> settingsDocument = NodeSettings.Document(settings ?? new Dictionary<string, string?>());
         OptionSources sources = new(commandLine.Values, env, file, DocumentOptions.Read(settingsDocument, OptionOrigin.Settings, errors, unknown));
-        unknown.ReportVariables(env, areUsed: file is null);
+        unknown.ReportVariables(env, file is null ? null : path);
 
         List<EffectiveOption> effective = [];
         NodeOptions options = new() { ConfigFile = file is null ? null : path, Values = effective };
@@ -58,10 +64,10 @@ internal static class NodeOptionsParser
             effective.Add(new EffectiveOption(flag.Name, flag.IsSecret ? Flag.Mask : text, value?.Origin ?? OptionOrigin.Default, value?.Place ?? ""));
         }
 
-        unknown.ReportBackupKeyTypos(options.Backups);
         CheckFixedFlags(sources, options.Cluster, errors, warnings);
         NodeOptionsDefaults.Complete(options, setFlags, effective);
         TracingFlags.Complete(options.Tracing, env, effective, warnings);
+        ignored.Decide(options, isImage);
         if (errors.Count == 0)
         {
             string[] doubts =
@@ -71,7 +77,8 @@ internal static class NodeOptionsParser
                 .. TlsSecretFlags.Warnings(options),
                 .. JoinFlags.Warnings(options, setFlags),
             ];
-            errors.AddRange(NodeOptionsRules.Check(options, setFlags).Select(error => ConfigFileAdvice.AddTo(error, options)));
+            IEnumerable<string> broken = NodeOptionsRules.Check(options, setFlags).Concat(BackupRules.CheckVariables(options.Backups, env));
+            errors.AddRange(broken.Select(error => ConfigFileAdvice.AddTo(error, options)));
             warnings.AddRange(doubts.Select(warning => ConfigFileAdvice.AddTo(warning, options)));
         }
 
@@ -79,7 +86,7 @@ internal static class NodeOptionsParser
         return new NodeOptionsResult(isUsable ? options : null, errors, warnings, commandLine.ShowHelp, commandLine.ShowVersion);
     }
 
-    private static IEnumerable<string> FindIgnored(CommandLine line, IReadOnlyDictionary<string, string?> env, string path)
+    private static IEnumerable<IgnoredSetting> FindIgnored(CommandLine line, IReadOnlyDictionary<string, string?> env, string path, bool isImage)
     {
         foreach (string name in KnownOptions.AllowsNoValue.Keys.Where(name => name != KnownOptions.ConfigFile))
         {
@@ -88,7 +95,8 @@ internal static class NodeOptionsParser
                 yield return ConfigFileAdvice.ForIgnored("--" + name, name, ofFlag, path);
             }
 
-            if (env.GetValueOrDefault(Flag.EnvironmentName(name)) is { Length: > 0 } ofVariable)
+            if (env.GetValueOrDefault(Flag.EnvironmentName(name)) is { Length: > 0 } ofVariable
+                && !UnusedEtcdData.IsDefault(new EffectiveOption(name, ofVariable, OptionOrigin.Environment), isImage))
             {
                 yield return ConfigFileAdvice.ForIgnored(Flag.EnvironmentName(name), name, ofVariable, path);
             }

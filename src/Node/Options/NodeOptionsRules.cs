@@ -117,6 +117,16 @@ internal static class BackupRules
         }
     }
 
+    public static IEnumerable<string> CheckVariables(BackupOptions backups, IReadOnlyDictionary<string, string?> env)
+    {
+        if (S3Address.IsS3(backups.Directory)
+            && backups.S3Endpoint is null
+            && S3Connection.FindIgnoredEndpoint(name => env.GetValueOrDefault(name), "--backup-s3-endpoint") is { } problem)
+        {
+            yield return problem;
+        }
+    }
+
     internal static bool IsEndpoint(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? url) && url.Scheme is "http" or "https" && url is { UserInfo.Length: 0, AbsolutePath: "/", Query.Length: 0, Fragment.Length: 0 };
 
@@ -144,6 +154,8 @@ internal static class TlsRules
             .Concat(CheckAddresses(options.ClientTls, "", "listen-client-urls", member.ListenClientUrls))
             .Concat(CheckAddresses(options.ClientTls, "", "listen-metrics-urls", options.Metrics.ListenUrls))
             .Concat(CheckAddresses(options.PeerTls, "peer-", "listen-peer-urls", member.ListenPeerUrls))
+            .Concat(CheckAuthority(options.ClientTls, "", member.ListenClientUrls))
+            .Concat(CheckAuthority(options.PeerTls, "peer-", member.ListenPeerUrls))
             .Concat(CheckAllowedNames(options.ClientTls, "client"))
             .Concat(CheckAllowedNames(options.PeerTls, "peer"))
             .Concat(CheckPeers(options))
@@ -151,6 +163,12 @@ internal static class TlsRules
             .Concat(CheckVersions(options.ClientTls))
             .Concat(CheckCipherSuites(options, OperatingSystem.IsLinux()));
     }
+
+    /// <summary>Returns a client URL at which only authentication keeps other machines from the keys, if the node must insist on it.</summary>
+    public static Uri? FindUrlThatNeedsUsers(NodeOptions options) =>
+        options is { ClientTls.RequiresCertificate: false, Security.AllowInsecureListen: false }
+            ? options.Member.ListenClientUrls.FirstOrDefault(url => !UrlText.IsSocket(url) && !NodeOptionsRules.IsLoopback(url))
+            : null;
 
     /// <summary>Refuses a list that would be ignored, since the operator relies on it to turn off weak suites.</summary>
     internal static IEnumerable<string> CheckCipherSuites(NodeOptions options, bool isLinux)
@@ -236,6 +254,16 @@ internal static class TlsRules
         if (tls.RequiresCertificate && !isImplied && urls.Count > 0 && !urls.Any(UrlText.IsEncrypted) && flag != "listen-metrics-urls")
         {
             yield return $"--{prefix}client-cert-auth or --{prefix}trusted-ca-file is given, but no address in --{flag} is https, so no certificate would be required.";
+        }
+    }
+
+    /// <summary>A port without TLS gets the error of <see cref="CheckAddresses"/> instead.</summary>
+    private static IEnumerable<string> CheckAuthority(TlsOptions tls, string prefix, IReadOnlyList<Uri> urls)
+    {
+        if (tls is { ClientCertAuth: true, TrustedCaFile: null, SecretFile: null } && urls.Any(UrlText.IsEncrypted))
+        {
+            yield return $"--{prefix}client-cert-auth needs a CA. The system's CAs are not used, since they also issue certificates to "
+                + $"strangers. Name the CA that signs the certificates in --{prefix}trusted-ca-file.";
         }
     }
 

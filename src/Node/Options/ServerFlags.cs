@@ -252,7 +252,7 @@ internal static class ServerFlags
         yield return new(
             Section, "allow-insecure-listen", "false",
             "On non-loopback addresses, allow client and peer URLs without TLS, a peer port that requires no certificates, "
-                + "and --tls-secret-file without authentication.",
+                + "and a client port that requires neither a login nor certificates.",
             (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
     }
 
@@ -452,8 +452,8 @@ internal static class TlsFlags
     private static IEnumerable<Flag> PortFlags(string prefix, string port, Func<NodeOptions, TlsOptions> tls)
     {
         string crl = prefix.Length == 0 ? "client-crl-file" : "peer-crl-file";
-        string certAuthHelp = $"TLS connections to the {port} port need a certificate (mTLS). Without --{prefix}trusted-ca-file, "
-            + "the CAs come from --tls-secret-file, or else from the system.";
+        string certAuthHelp = $"TLS connections to the {port} port need a certificate (mTLS). "
+            + $"The CAs must come from --{prefix}trusted-ca-file or --tls-secret-file.";
         yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
         yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
         yield return new(

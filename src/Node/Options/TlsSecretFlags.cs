@@ -152,12 +152,6 @@ internal static class TlsSecretFlags
         }
     }
 
-    /// <summary>Returns a client URL at which only authentication keeps other machines from the keys, if the node must insist on it.</summary>
-    public static Uri? FindUrlThatNeedsUsers(NodeOptions options) =>
-        options is { ClientTls: { SecretFile: not null, RequiresCertificate: false }, Security.AllowInsecureListen: false }
-            ? options.Member.ListenClientUrls.FirstOrDefault(url => !UrlText.IsSocket(url) && !NodeOptionsRules.IsLoopback(url))
-            : null;
-
     /// <summary>A cluster that has moved from RSA certificates may allow only their suites.</summary>
     private static string? FindSuiteProblem(NodeOptions options)
     {

@@ -1,47 +1,32 @@
+using System.Text.RegularExpressions;
 using WebEtcd.Cli;
 
 namespace WebEtcd.Node.Options;
 
-/// <summary>
-/// Reports names in documents and variables that belong to no option. Such a name is a warning.
-/// It is an error if it looks like a misspelled option that protects access, secrets or data, since the node would be less safe than intended.
-/// </summary>
-internal sealed class UnknownNames(List<string> errors, List<string> warnings)
+/// <summary>Finds the option that an unknown name in a document or a variable was meant for, and reports the name.</summary>
+internal sealed partial class UnknownNames(List<string> errors, IgnoredSettings ignored)
 {
     private const string EnvironmentPrefix = "ETCD_";
-    private const string BackupKeyFile = "backup-key-file";
-
-    /// <summary>A similar name is refused in documents only, since earlier releases start with such a variable.</summary>
-    private static readonly HashSet<string> CriticalInDocuments =
-    [
-        .. ServerFlags.Flags.Where(flag => flag.Section is "TLS" or "Security").SelectMany(flag => flag.Names),
-        "data-dir", "wal-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token", "ui-mask-prefix", "dashboard", "ui",
-    ];
-
-    /// <summary>A typo is refused in all sources. Neither etcd nor earlier releases have these options.</summary>
-    private static readonly string[] CriticalEverywhere = ["root-password-file", "backup-continuous", "follow-read-only", "guard-data-dir"];
-
-    private readonly List<(string Problem, string Hint)> _backupKeyTypos = [];
 
     /// <param name="name">The name with the prefix of its section.</param>
     public void ReportInDocument(DocumentValue value, string name)
     {
-        string? intended = FindIntended(name);
-        string? nearest = FlagSpelling.FindNearest(name, KnownOptions.AllowsNoValue.Keys);
+        // A document has only names that are meant for the node, so a vague likeness counts there.
+        string? nearest = FindIntended(name) ?? FlagSpelling.FindNearest(name, KnownOptions.AllowsNoValue.Keys);
         string problem = $"{value.Place} is no known option";
-        string hint = HintOf(intended ?? nearest);
-        if (DocumentOptions.IsSection(value.Section) || (nearest is not null && CriticalInDocuments.Contains(nearest)))
+        string hint = HintOf(nearest);
+        if (DocumentOptions.IsSection(value.Section))
         {
             errors.Add(problem + hint);
         }
         else
         {
-            Report(problem, hint, intended);
+            ignored.Add(new(nearest, value.Text ?? "{...}", $"{problem} and has no effect{hint}", problem + hint));
         }
     }
 
-    /// <param name="areUsed">False if a configuration file replaces the variables.</param>
-    public void ReportVariables(IReadOnlyDictionary<string, string?> env, bool areUsed)
+    /// <param name="file">The configuration file that replaces the variables; null if there is none.</param>
+    public void ReportVariables(IReadOnlyDictionary<string, string?> env, string? file)
     {
         List<string> names = [];
         foreach (string name in env.Keys)
@@ -60,26 +45,10 @@ internal sealed class UnknownNames(List<string> errors, List<string> warnings)
         var known = KnownOptions.AllowsNoValue.Keys.Select(Flag.EnvironmentName).ToHashSet(StringComparer.Ordinal);
         foreach (string name in names.Where(name => !known.Contains(name)).Order(StringComparer.Ordinal))
         {
-            string? intended = FindIntended(name[EnvironmentPrefix.Length..]);
-            string hint = HintOf(intended is null ? null : Flag.EnvironmentName(intended));
-            bool isSet = areUsed && !string.IsNullOrEmpty(env[name]);
-            Report($"{name} is no known variable", hint, isSet ? intended : null);
-        }
-    }
-
-    /// <summary>Earlier releases start with a typo of --backup-key-file, so it is refused only with an option that they lack.</summary>
-    public void ReportBackupKeyTypos(BackupOptions backups)
-    {
-        bool isUnencrypted = backups.KeyFile is null && (backups.IsContinuous || backups.Schedule is not null);
-        foreach ((string problem, string hint) in _backupKeyTypos)
-        {
-            if (isUnencrypted && backups.IsContinuous)
+            string text = env[name] ?? "";
+            if (!ServiceLink().IsMatch($"{name}={text}"))
             {
-                errors.Add(problem + hint);
-            }
-            else
-            {
-                warnings.Add($"{problem}{(isUnencrypted ? ", so backups are not encrypted" : " and has no effect")}{hint}");
+                ReportVariable(name, text, file);
             }
         }
     }
@@ -89,19 +58,22 @@ internal sealed class UnknownNames(List<string> errors, List<string> warnings)
 
     private static string HintOf(string? name) => name is null ? "." : $"; did you mean {name}?";
 
-    private void Report(string problem, string hint, string? intended)
+    /// <summary>The variables that Kubernetes sets for a Service whose name begins with etcd.</summary>
+    [GeneratedRegex("^[A-Z0-9_]+_(SERVICE_HOST=|SERVICE_PORT[A-Z0-9_]*=|PORT=[a-z]+://|PORT_[0-9]+_[A-Z_]+=)")]
+    private static partial Regex ServiceLink();
+
+    private void ReportVariable(string name, string text, string? file)
     {
-        if (intended == BackupKeyFile)
+        // Old releases of etcd have ETCD_PEER_CA_FILE, which differs from the variable of a revocation list in two letters.
+        string? intended = FindIntended(name[EnvironmentPrefix.Length..]);
+        if (name.EndsWith("_CA_FILE", StringComparison.Ordinal) && intended?.EndsWith("-crl-file", StringComparison.Ordinal) == true)
         {
-            _backupKeyTypos.Add((problem, hint));
+            intended = null;
         }
-        else if (intended is not null && CriticalEverywhere.Contains(intended))
-        {
-            errors.Add(problem + hint);
-        }
-        else
-        {
-            warnings.Add($"{problem} and has no effect{hint}");
-        }
+
+        string problem = $"{name} is no known variable";
+        string hint = HintOf(intended is null ? null : Flag.EnvironmentName(intended));
+        string step = file is null ? "Correct its name, or remove it." : $"Set {intended} in {file}, or remove the variable.";
+        ignored.Add(new(text.Length == 0 ? null : intended, text, $"{problem} and has no effect{hint}", $"{problem}{hint} {step}"));
     }
 }

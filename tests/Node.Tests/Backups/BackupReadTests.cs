@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Services.Restoring;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
@@ -46,6 +47,23 @@ public sealed class BackupReadTests(S3Environment environment) : IDisposable
         BackupDifference difference = Assert.Single((await backups.CompareAsync(query, CallContext.None)).Differences);
         Assert.Equal((RestoreAction.Create, "1"), (difference.Action, difference.Saved!.Value.ToStringUtf8()));
         await Assert.ThrowsAsync<EtcdException>(async () => await backups.CompareAsync(query with { Name = "../outside.db" }, CallContext.None));
+    }
+
+    [Fact]
+    public void A_command_refuses_an_endpoint_that_only_the_environment_names()
+    {
+        S3Environment.GiveKeys();
+        Environment.SetEnvironmentVariable("AWS_ENDPOINT_URL", environment.Server.Url);
+        try
+        {
+            IOException refusal = Assert.Throws<IOException>(() => S3Connection.Open(new S3Settings(null, "eu-west-1"), "bucket"));
+            Assert.Contains("--s3-endpoint", refusal.Message, StringComparison.Ordinal);
+            S3Connection.Open(new S3Settings(new Uri(environment.Server.Url), null), "bucket").Dispose();
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("AWS_ENDPOINT_URL", null);
+        }
     }
 
     [Theory]

@@ -13,11 +13,19 @@ public sealed partial class ServiceTests
     [InlineData(true)]
     public void The_settings_are_understood(bool withExamples)
     {
-        string text = DeploymentFile.Text("debian", "webetcd.yaml");
-        NodeOptionsResult result = NodeOptionsParser.Parse(["--config-file", "/etc/webetcd/webetcd.yaml"], new Dictionary<string, string?>(), readFile: _ => withExamples ? Example().Replace(text, "") : text);
+        string password = Path.GetTempFileName();
+        File.WriteAllText(password, "secret");
+        string text = DeploymentFile.Text("debian", "webetcd.yaml").Replace("/etc/webetcd/root.password", password, StringComparison.Ordinal);
+        NodeOptionsResult result = NodeOptionsParser.Parse(
+            ["--config-file", "/etc/webetcd/webetcd.yaml"],
+            new Dictionary<string, string?>(),
+            readFile: _ => withExamples ? Example().Replace(text, "") : text);
+        File.Delete(password);
+
         Assert.Empty(result.Errors);
         Assert.Empty(result.Warnings);
         Assert.Equal(withExamples ? "https" : "http", result.Options!.Member.ListenClientUrls[0].Scheme);
+        Assert.Equal((withExamples, false), (result.Options.Security.RootPassword is not null, result.Options.Security.AllowInsecureListen));
         Assert.StartsWith($"/var/lib/{Value("StateDirectory")}/", result.Options.Storage.DataDir, StringComparison.Ordinal);
     }
 

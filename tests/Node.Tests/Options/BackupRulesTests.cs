@@ -23,4 +23,20 @@ public sealed class BackupRulesTests
         Assert.All(errors, told => Assert.StartsWith(error!, told, StringComparison.Ordinal));
         Assert.DoesNotContain("hidden", string.Concat(errors), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("AWS_ENDPOINT_URL", "http://hidden", "--backup-dir=s3://bucket", true)]
+    [InlineData("AWS_ENDPOINT_URL_S3", "http://hidden", "--backup-dir=s3://bucket", true)]
+    [InlineData("AWS_ENDPOINT_URL", "", "--backup-dir=s3://bucket", false)]
+    [InlineData("AWS_ENDPOINT_URL_SQS", "http://hidden", "--backup-dir=s3://bucket", false)]
+    [InlineData("AWS_ENDPOINT_URL", "http://hidden", "--backup-dir=backups", false)]
+    [InlineData("AWS_ENDPOINT_URL", "http://hidden", "--backup-dir=s3://bucket --backup-s3-endpoint=http://127.0.0.1:9000", false)]
+    public void An_endpoint_in_the_environment_is_not_ignored(string variable, string value, string flags, bool isRefused)
+    {
+        IReadOnlyList<string> errors = NodeOptionsParser.Parse(flags.Split(' '), new Dictionary<string, string?> { [variable] = value }).Errors;
+
+        Assert.Equal(isRefused ? 1 : 0, errors.Count);
+        Assert.All(errors, error => Assert.Matches($"^{variable} is set.* --backup-s3-endpoint", error));
+        Assert.DoesNotContain("hidden", string.Concat(errors), StringComparison.Ordinal);
+    }
 }

@@ -74,7 +74,6 @@ public sealed class ConfigFileTests
 
     [Theory]
     [InlineData("--peer-auto-tls", true)]
-    [InlineData("--peer-auto-tls --peer-client-cert-auth", true)]
     [InlineData("--peer-auto-tls --peer-trusted-ca-file=/a", false)]
     [InlineData("--peer-auto-tls=false", false)]
     public void A_member_with_a_certificate_file_warns_if_it_verifies_no_other_member(string flags, bool warns)

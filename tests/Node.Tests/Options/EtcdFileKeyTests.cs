@@ -83,8 +83,8 @@ public sealed class EtcdFileKeyTests
     private static string FindOption(string file)
     {
         List<string> messages = [];
-        Dictionary<string, OptionValue> values =
-            DocumentOptions.Read(ConfigFile.Read("f", file, messages), OptionOrigin.File, messages, new UnknownNames(messages, messages));
+        UnknownNames unknown = new(messages, new IgnoredSettings(messages, messages));
+        Dictionary<string, OptionValue> values = DocumentOptions.Read(ConfigFile.Read("f", file, messages), OptionOrigin.File, messages, unknown);
         Assert.Empty(messages);
         return Assert.Single(values.Keys);
     }

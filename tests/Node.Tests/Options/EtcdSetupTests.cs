@@ -43,11 +43,11 @@ public sealed class EtcdSetupTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--client-cert-auth --enable-grpc-gateway=false", "http://127.0.0.1:8")]
+    [InlineData("--client-cert-auth --trusted-ca-file=ca --enable-grpc-gateway=false", "http://127.0.0.1:8")]
     [InlineData("--trusted-ca-file=ca --enable-grpc-gateway=false", "http://127.0.0.1:8")]
-    [InlineData("--client-cert-auth", "")]
+    [InlineData("--client-cert-auth --trusted-ca-file=ca", "")]
     [InlineData("--enable-grpc-gateway=false", "")]
-    [InlineData("--client-cert-auth --enable-grpc-gateway=false --listen-client-urls=https://127.0.0.1:7,http://127.0.0.1:8", "")]
+    [InlineData("--client-cert-auth --trusted-ca-file=ca --enable-grpc-gateway=false --listen-client-urls=https://127.0.0.1:7,http://127.0.0.1:8", "")]
     public void Only_a_plain_port_on_which_etcd_serves_no_keys_is_restricted(string flags, string expected)
     {
         const string Ports = "--auto-tls --listen-client-urls=https://127.0.0.1:7 --advertise-client-urls=https://127.0.0.1:7 "
@@ -154,15 +154,28 @@ public sealed class EtcdSetupTests : IDisposable
     [InlineData("", "--name=a", false, false)]
     [InlineData("", $"--name=a --data-dir={UnusedEtcdData.ImageDataDir}", true, false)]
     [InlineData("", "--name=a --data-dir=/data", true, false)]
-    public void Etcds_directory_beside_a_default_one_is_named(string folder, string flags, bool isImage, bool isNamed)
+    public void Etcds_directory_beside_an_empty_default_one_is_refused(string folder, string flags, bool isImage, bool isNamed)
     {
         string etcds = Directory.CreateDirectory(Path.Combine(_root.FullName, folder, "a.etcd")).FullName;
         string work = Path.Combine(_root.FullName, "work");
 
-        string[] warnings = [.. UnusedEtcdData.Warnings(Parse(flags).Options!, work, isImage ? _root.FullName : null)];
+        (string[] errors, string[] warnings) = UnusedEtcdData.Check(Parse(flags).Options!, work, isImage ? _root.FullName : null);
 
-        Assert.Equal(isNamed ? 1 : 0, warnings.Length);
-        Assert.All(warnings, warning => Assert.Contains($"{etcds} is not used", warning, StringComparison.Ordinal));
+        Assert.Equal((isNamed ? 1 : 0, 0), (errors.Length, warnings.Length));
+        Assert.All(errors, error => Assert.Contains($"{etcds} is not used", error, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("a.webetcd", 1, 0)]
+    [InlineData("a.webetcd/member", 0, 1)]
+    public void A_node_with_data_only_warns_of_etcds_directory(string own, int errors, int warnings)
+    {
+        _root.CreateSubdirectory("a.etcd");
+        _root.CreateSubdirectory(own);
+
+        (string[] Errors, string[] Warnings) result = UnusedEtcdData.Check(Parse("--name=a").Options!, _root.FullName, imageRoot: null);
+
+        Assert.Equal((errors, warnings), (result.Errors.Length, result.Warnings.Length));
     }
 
     [Fact]
@@ -172,8 +185,8 @@ public sealed class EtcdSetupTests : IDisposable
         Dictionary<string, string?> variables = new() { ["ETCD_DATA_DIR"] = UnusedEtcdData.ImageDataDir };
         NodeOptions options = NodeOptionsParser.Parse(["--name=a"], variables, readFile: _ => "").Options!;
 
-        Assert.Single(UnusedEtcdData.Warnings(options, Path.Combine(_root.FullName, "work"), _root.FullName));
-        Assert.Empty(UnusedEtcdData.Warnings(options, _root.FullName, imageRoot: null));
+        Assert.Single(UnusedEtcdData.Check(options, Path.Combine(_root.FullName, "work"), _root.FullName).Errors);
+        Assert.Empty(UnusedEtcdData.Check(options, _root.FullName, imageRoot: null).Errors);
     }
 
     [Fact]

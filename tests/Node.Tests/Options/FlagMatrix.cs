@@ -155,7 +155,7 @@ internal static class FlagMatrix
         new("trusted-ca-file", ClientTls + "The_ports_show_their_certificate_and_accept_only_unrevoked_ones_of_the_CA"),
         new(
             "client-cert-auth",
-            ClientTls + "Without_a_CA_file_certificates_can_still_be_required",
+            ClientTls + "Certificates_from_a_secret_file_can_be_required",
             ClientTls + "A_required_certificate_names_the_user"),
         new("auto-tls", SharedTls + "Each_place_shows_a_generated_certificate_with_the_given_validity"),
         new(
@@ -174,7 +174,7 @@ internal static class FlagMatrix
             "peer-trusted-ca-file",
             PeerTls + "Both_directions_show_the_certificate_and_accept_only_unrevoked_ones_of_the_CA_for_their_address",
             PeerTls + "A_cluster_grows_to_three_members_with_the_certificates_and_flags_of_kubeadm"),
-        new("peer-client-cert-auth", ClientTls + "Without_a_CA_file_certificates_can_still_be_required"),
+        new("peer-client-cert-auth", ClientTls + "Certificates_from_a_secret_file_can_be_required"),
         new("peer-auto-tls", SharedTls + "Each_place_shows_a_generated_certificate_with_the_given_validity"),
         new("peer-crl-file", PeerTls + "Both_directions_show_the_certificate_and_accept_only_unrevoked_ones_of_the_CA_for_their_address"),
         new("client-cert-allowed-cn", ClientTls + "The_ports_accept_only_listed_names"),

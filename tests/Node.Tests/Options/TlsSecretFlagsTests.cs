@@ -41,7 +41,7 @@ public sealed class TlsSecretFlagsTests : IDisposable
     [InlineData("--advertise-client-urls=https://n1:1 --allow-insecure-listen", false)]
     [InlineData("--advertise-client-urls=https://n1:1 --listen-client-urls=unix:///run/a.sock,https://127.0.0.1:1", false)]
     public void A_port_for_other_machines_needs_users_or_client_certificates(string line, bool needsUsers) =>
-        Assert.Equal(needsUsers, TlsSecretFlags.FindUrlThatNeedsUsers(Parse(line).Options!) is not null);
+        Assert.Equal(needsUsers, TlsRules.FindUrlThatNeedsUsers(Parse(line).Options!) is not null);
 
     [Theory]
     [InlineData("--tls-secret-file=DIR/ca.pem", "it is cut off, or it is ca.pem instead of secret.pem.")]

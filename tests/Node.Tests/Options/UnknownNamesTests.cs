@@ -2,8 +2,11 @@ using WebEtcd.Node.Options;
 
 namespace WebEtcd.Node.Tests.Options;
 
+/// <summary>Misspelled names, and values that --config-file replaces.</summary>
 public sealed class UnknownNamesTests
 {
+    private const string Image = $"{UnusedEtcdData.ImageVariable}=/app ETCD_DATA_DIR={UnusedEtcdData.ImageDataDir}";
+
     private static readonly Dictionary<string, string?> Nothing = [];
 
     [Theory]
@@ -15,54 +18,113 @@ public sealed class UnknownNamesTests
     [InlineData("gaurd-data-dir", "guard-data-dir")]
     [InlineData("backup-key-fiel", "backup-key-file")]
     [InlineData("backup_keyfile", "backup-key-file")]
-    public void A_typo_of_a_protecting_option_is_refused_in_every_source(string typo, string flag)
+    [InlineData("backup-shedule", "backup-schedule")]
+    [InlineData("datadir", "data-dir")]
+    [InlineData("client-cert-atuh", "client-cert-auth")]
+    [InlineData("peer-crl-fil", "peer-crl-file")]
+    [InlineData("ui-mask-prefx", "ui-mask-prefix")]
+    public void A_typo_of_a_safety_option_is_refused_in_every_source(string typo, string flag)
     {
-        Dictionary<string, string?> values = new() { [typo] = "x", ["backup-continuous"] = "true", ["backup-dir"] = "b" };
+        Dictionary<string, string?> values = new() { [typo] = "x" };
+        string variable = Flag.EnvironmentName(typo);
 
-        Assert.EndsWith($"{typo} is no known option; did you mean {flag}?", Assert.Single(FromFile(values).Errors), StringComparison.Ordinal);
-        Assert.EndsWith($"did you mean {flag}?", Assert.Single(FromSettings(values).Errors), StringComparison.Ordinal);
-        Assert.Equal(
-            $"{Flag.EnvironmentName(typo)} is no known variable; did you mean {Flag.EnvironmentName(flag)}?",
-            Assert.Single(FromVariables(values).Errors));
+        Assert.Contains($"{typo} is no known option; did you mean {flag}?", Assert.Single(Parse("", "", $"{typo}: x").Errors), StringComparison.Ordinal);
+        Assert.Contains($"did you mean {flag}?", Assert.Single(NodeOptionsParser.Parse([], Nothing, values).Errors), StringComparison.Ordinal);
+        Assert.StartsWith(
+            $"{variable} is no known variable; did you mean {Flag.EnvironmentName(flag)}? Correct its name",
+            Assert.Single(Parse("", $"{variable}=x").Errors),
+            StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_typo_of_the_backup_key_that_earlier_releases_accept_warns_of_its_effect()
+    [Theory]
+    [InlineData("--root-password-file=p", "", "name: a", "Add 'root-password-file: VALUE' to f, or remove --root-password-file.")]
+    [InlineData("--ui=off", "", "name: a", "Add 'ui: off' to f")]
+    [InlineData("--guard-data-dir=false", "", "name: a", "Add 'guard-data-dir: false' to f")]
+    [InlineData("--auth-token=jwt,priv-key=hidden", "", "name: a", "Add 'auth-token: VALUE' to f")]
+    [InlineData("--tls-certificate-lifetime=1h", "", "name: a", "remove --tls-certificate-lifetime")]
+    [InlineData("", "ETCD_BACKUP_KEY_FILE=k", "name: a", "or remove ETCD_BACKUP_KEY_FILE.")]
+    [InlineData("", "ETCD_BACKUP_KEYFILE=k", "name: a", "Set backup-key-file in f, or remove the variable.")]
+    [InlineData("", "ETCD_DATA_DIR=/data", "name: a", "its data is in a.webetcd: move it first")]
+    [InlineData("", $"ETCD_DATA_DIR={UnusedEtcdData.ImageDataDir}", "name: a", "remove ETCD_DATA_DIR")]
+    [InlineData("", Image + " ETCD_DATA_DIR=/data", "name: a", "remove ETCD_DATA_DIR")]
+    [InlineData("", Image + " ETCD_DATADIR=/data", null, $"its data is in {UnusedEtcdData.ImageDataDir}")]
+    public void An_ignored_safety_setting_is_refused_with_its_step(string flags, string variables, string? file, string step)
     {
-        Dictionary<string, string?> values = new() { ["backup-key-fiel"] = "x", ["backup-schedule"] = "6h", ["backup-dir"] = "b" };
-        Assert.All([FromFile(values), FromSettings(values), FromVariables(values)], result =>
-        {
-            Assert.NotNull(result.Options);
-            Assert.Contains("so backups are not encrypted; did you mean", Assert.Single(result.Warnings), StringComparison.Ordinal);
-        });
+        string error = Assert.Single(Parse(flags, variables, file).Errors);
+
+        Assert.Contains(step, error, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", error, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("--data-dir=/a", "", "data-dir: /b")]
+    [InlineData("--ui=off", "", "dashboard: read-only")]
+    [InlineData("--data-dir=./a.webetcd/", "", "name: a")]
+    [InlineData("--data-dir=", "", "name: a")]
+    [InlineData("--cert-file=", "", "name: a")]
+    [InlineData("--auth-token=simple", "", "name: a")]
+    [InlineData("--tls-certificate-lifetime=48h0m0s", "", "name: a")]
+    [InlineData("--allow-insecure-listen", "", "name: a")]
+    [InlineData("--log-level=debug", "", "name: a")]
+    [InlineData("", "ETCD_CLIENT_CERT_AUTH=False", "name: a")]
+    [InlineData("", "ETCD_INITIAL_CLUSTER_STATE=new", "name: a")]
+    [InlineData("", "ETCD_INITIAL_CLUSTER=a=http://localhost:2380", "name: a")]
+    [InlineData("", "ETCD_DATADIR=/a", "data-dir: /b")]
+    [InlineData("", "", "data-dir: /b\ndatadir: /a")]
+    [InlineData("--data-dir=/b", "ETCD_DATADIR=/a", null)]
+    [InlineData("", "ETCD_DATA_DIR=/b ETCD_DATADIR=/a", null)]
+    [InlineData("", "ETCD_CLIENT_CERT_ATUH=0", null)]
+    public void An_ignored_setting_that_changes_nothing_unsafe_is_a_warning(string flags, string variables, string? file)
+    {
+        NodeOptionsResult result = Parse(flags, variables, file);
+
+        Assert.Empty(result.Errors);
+        Assert.Contains("has no effect", Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("ETCD_ROOT_PASSWORD", "x", ".")]
-    [InlineData("ETCD_PORT", "tcp://10.0.0.1:2379", ".")]
+    [InlineData("ETCD_PORT", "2379", ".")]
     [InlineData("ETCD_", "x", ".")]
-    [InlineData("ETCD_ROOT_PASWORD_FILE", "", "; did you mean ETCD_ROOT_PASSWORD_FILE?")]
-    [InlineData("ETCD_CLIENT_CERT_ATUH", "true", "; did you mean ETCD_CLIENT_CERT_AUTH?")]
-    [InlineData("ETCD_BACKUP_KEY_FIEL", "x", "; did you mean ETCD_BACKUP_KEY_FILE?")]
+    [InlineData("ETCD_PEER_CA_FILE", "ca.pem", ".")]
+    [InlineData("ETCD_CLIENT_CA_FILE", "ca.pem", ".")]
+    [InlineData("ETCD_NMAE", "a", ".")]
+    [InlineData("ETCD_GUARD_DATADIR", "", "; did you mean ETCD_GUARD_DATA_DIR?")]
     public void Other_variables_are_a_warning(string name, string value, string hint)
     {
-        NodeOptionsResult result = NodeOptionsParser.Parse([], new Dictionary<string, string?> { [name] = value });
+        NodeOptionsResult result = Parse("", $"{name}={value}");
         Assert.NotNull(result.Options);
         Assert.Equal($"{name} is no known variable and has no effect{hint}", Assert.Single(result.Warnings));
     }
 
     [Fact]
-    public void No_variable_is_refused_if_a_file_replaces_the_variables()
+    public void A_typo_of_a_CA_file_is_still_refused() => Assert.Single(Parse("", "ETCD_TRUSTD_CA_FILE=ca.pem").Errors);
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("name: a")]
+    public void The_variables_of_Kubernetes_and_of_the_image_cause_nothing(string? file)
     {
-        Dictionary<string, string?> env = new() { ["ETCD_ROOT_PASWORD_FILE"] = "x" };
-        Assert.NotNull(NodeOptionsParser.Parse(["--config-file=f"], env, null, _ => "name: a").Options);
+        const string Links = "ETCD_PORT=tcp://10.0.0.1:2379 ETCD_SERVICE_HOST=10.0.0.1 ETCD_SERVICE_PORT=2379 ETCD_SERVICE_PORT_CLIENT=2379 "
+            + "ETCD_PORT_2379_TCP=tcp://10.0.0.1:2379 ETCD_PORT_2379_TCP_ADDR=10.0.0.1 ETCD_BACKUP_PORT=tcp://10.0.0.2:80";
+
+        NodeOptionsResult result = Parse("", $"{Links} {Image}", file);
+
+        Assert.Empty(result.Errors.Concat(result.Warnings));
     }
 
-    private static NodeOptionsResult FromFile(Dictionary<string, string?> values) =>
-        NodeOptionsParser.Parse(["--config-file=f"], Nothing, null, _ => string.Join('\n', values.Select(pair => $"{pair.Key}: {pair.Value}")));
+    /// <param name="variables">A later variable replaces an earlier one.</param>
+    /// <param name="file">The text of the configuration file; null for none.</param>
+    private static NodeOptionsResult Parse(string flags, string variables, string? file = null)
+    {
+        Dictionary<string, string?> env = [];
+        foreach (string[] parts in Words(variables).Select(variable => variable.Split('=', 2)))
+        {
+            env[parts[0]] = parts[1];
+        }
 
-    private static NodeOptionsResult FromSettings(Dictionary<string, string?> values) => NodeOptionsParser.Parse([], Nothing, values);
+        return NodeOptionsParser.Parse(Words(file is null ? flags : $"--config-file=f {flags}"), env, null, _ => file!);
+    }
 
-    private static NodeOptionsResult FromVariables(Dictionary<string, string?> values) =>
-        NodeOptionsParser.Parse([], values.ToDictionary(pair => Flag.EnvironmentName(pair.Key), pair => pair.Value));
+    private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

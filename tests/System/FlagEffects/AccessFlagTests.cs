@@ -132,6 +132,7 @@ public sealed class AccessFlagTests : FlagTest
         check http --listen-peer-urls http://0.0.0.0:2380
         check http --listen-peer-urls https://0.0.0.0:2380 --initial-advertise-peer-urls https://127.0.0.1:2380 --peer-auto-tls
         check https --listen-client-urls https://0.0.0.0:2379 --advertise-client-urls https://127.0.0.1:2379 --tls-secret-file secrets/secret.pem
+        check https --listen-client-urls https://0.0.0.0:2379 --advertise-client-urls https://127.0.0.1:2379 --auto-tls
         """,
         2 * Deadline);
 

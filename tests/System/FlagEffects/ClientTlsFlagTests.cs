@@ -42,9 +42,12 @@ public sealed class ClientTlsFlagTests : TlsFlagTest
     }
 
     [Fact]
-    public async Task Without_a_CA_file_certificates_can_still_be_required()
+    public async Task Certificates_from_a_secret_file_can_be_required()
     {
-        ClusterMember node = await StartWithTlsAsync("--auto-tls", "--peer-auto-tls", "--client-cert-auth", "--peer-client-cert-auth");
+        // Without --peer-auto-tls, the secret file alone would require the certificates of members.
+        await TlsNode.RunTlsAsync("init", Files["secrets"]);
+        ClusterMember node = await StartWithTlsAsync(
+            $"--tls-secret-file={Files["secrets/secret.pem"]}", "--peer-auto-tls", "--client-cert-auth", "--peer-client-cert-auth");
 
         foreach (TlsPlace place in (TlsPlace[])[.. ClientPlaces, PeerPortOf(node)])
         {

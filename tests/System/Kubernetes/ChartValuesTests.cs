@@ -7,6 +7,8 @@ namespace WebEtcd.SystemTests.Kubernetes;
 /// <summary>What Helm makes of values, without a cluster.</summary>
 public sealed class ChartValuesTests
 {
+    private const string Standby = "auth.enabled=false,config.follow=https://source:2379,config.follow-cert-file=c";
+
     private static readonly string s_everything = "--values=" + Chart.TestFile("Values/everything.yaml");
 
     [Fact]
@@ -27,11 +29,35 @@ public sealed class ChartValuesTests
     [InlineData("restore.from=/backups/a.db,backup.existingClaim=b,config.initial-cluster-state=new", "bootstrapping an empty cluster")]
     [InlineData("service.nodePort=32379", "needs service.type")]
     [InlineData("sidecars[0].name=shipper", "image")]
+    [InlineData(Standby, "tls.client.requireCertificates=true")]
+    [InlineData(Standby + ",config.allow-insecure-listen=", "config.allow-insecure-listen=false")]
+    [InlineData("auth.enabled=false,extraEnv[0].name=ETCD_FOLLOW_CERT_FILE,extraEnv[0].value=c", "tls.client.requireCertificates=true")]
     public async Task Unsafe_or_misspelled_values_are_refused(string values, string reason)
     {
         CommandRun run = await CommandRun.OfAsync(Chart.Tool("helm"), ["template", Chart.Folder, "--set", values], deadline: Eventually.Deadline);
         Assert.NotEqual(0, run.ExitCode);
         Assert.Contains(reason, run.Errors, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("auth.enabled=true", "")]
+    [InlineData("auth.enabled=false", "true")]
+    [InlineData("auth.enabled=false,config.follow=https://source:2379", "true")]
+    [InlineData("auth.enabled=false,tls.client.requireCertificates=true", "")]
+    [InlineData("auth.enabled=false,extraEnv[0].name=ETCD_ALLOW_INSECURE_LISTEN,extraEnv[0].value=no", "no")]
+    [InlineData(Standby + ",tls.client.requireCertificates=true", "")]
+    [InlineData(Standby + ",config.allow-insecure-listen=false", "false")]
+    [InlineData(Standby + ",config.allow-insecure-listen=true", "true")]
+    [InlineData(Standby + ",tls.client.enabled=false", "true")]
+    [InlineData(Standby + ",tls.peer.enabled=false", "true")]
+    public async Task An_open_port_is_allowed_only_where_the_values_ask_for_it(string values, string expected)
+    {
+        JsonNode members = Chart.Parse(await Chart.TemplateAsync($"--set={values}")).OfKind("StatefulSet").Single();
+        IEnumerable<string> waivers = members.Items("spec.template.spec.containers").First().Items("env")
+            .Where(variable => variable.Text("name") == "ETCD_ALLOW_INSECURE_LISTEN")
+            .Select(variable => variable.Text("value"));
+
+        Assert.Equal(expected, string.Join(',', waivers));
     }
 
     [Fact]

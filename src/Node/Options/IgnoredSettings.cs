@@ -1,0 +1,79 @@
+using WebEtcd.Cli;
+
+namespace WebEtcd.Node.Options;
+
+/// <summary>A value that has no effect, because its name is misspelled or because --config-file replaces its source.</summary>
+/// <param name="Option">The option that it was probably meant for, by any of its names; null if none is likely.</param>
+/// <param name="Warning">The message if the node starts anyway.</param>
+/// <param name="Refusal">The message if it does not, with the step to take.</param>
+internal sealed record IgnoredSetting(string? Option, string Text, string Warning, string Refusal);
+
+/// <summary>
+/// Reports ignored values. Such a value is a warning. It is an error if it would have changed an option that protects access, secrets
+/// or data, since the node would be less safe than intended.
+/// </summary>
+internal sealed class IgnoredSettings(List<string> errors, List<string> warnings)
+{
+    private const string DataDir = "data-dir";
+
+    private static readonly string[] SafetyOutsideOfSections =
+    [
+        DataDir, "wal-dir", "guard-data-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
+        "dashboard", "ui-mask-prefix", "follow-read-only",
+    ];
+
+    private readonly List<(Flag Flag, IgnoredSetting Setting)> _undecided = [];
+
+    public void Add(IgnoredSetting setting)
+    {
+        if (FindSafetyFlag(setting.Option) is { } flag)
+        {
+            _undecided.Add((flag, setting));
+        }
+        else
+        {
+            warnings.Add(setting.Warning);
+        }
+    }
+
+    /// <summary>Reports the values of safety options. Call it when the options have their defaults.</summary>
+    /// <param name="isImage">In the container image, whose own variable is only a default.</param>
+    public void Decide(NodeOptions options, bool isImage)
+    {
+        foreach ((Flag flag, IgnoredSetting setting) in _undecided)
+        {
+            EffectiveOption? effective = options.Effective().LastOrDefault(option => option.Name == flag.Name);
+            bool isSet = effective is not null && !UnusedEtcdData.IsDefault(effective, isImage);
+            if (isSet || MeansDefault(flag, setting.Text, (flag.IsSecret ? flag.Default : effective?.Value) ?? ""))
+            {
+                warnings.Add(setting.Warning);
+            }
+            else if (flag.Name == DataDir)
+            {
+                errors.Add($"{setting.Refusal} If this node has run before, its data is in {options.Storage.DataDir}: move it first.");
+            }
+            else
+            {
+                errors.Add(setting.Refusal);
+            }
+        }
+    }
+
+    /// <summary>Returns null unless the name belongs to a safety option. A node that ignores --allow-insecure-listen is only stricter.</summary>
+    private static Flag? FindSafetyFlag(string? name) => ServerFlags.Flags.FirstOrDefault(flag => flag.Names.Contains(name)
+        && flag.Name != "allow-insecure-listen"
+        && (flag.Section is "TLS" or "Security" or "Backups" || SafetyOutsideOfSections.Contains(flag.Name)));
+
+    private static bool MeansDefault(Flag flag, string text, string defaultText) => flag switch
+    {
+        { EmptyIsDefault: true } when text.Length == 0 => true,
+        { IsSwitch: true } => FlagText.TryParseBoolean(text, out bool isOn) && isOn == FlagText.ParseBoolean(defaultText),
+        { IsDuration: true } => FlagText.TryParseDuration(text, out TimeSpan time) && time == FlagText.ParseDuration(defaultText),
+        { Name: DataDir } => FullPathOf(text) == FullPathOf(defaultText),
+        _ => text == defaultText,
+    };
+
+    /// <summary>A file can have a zero character, which no path has.</summary>
+    private static string FullPathOf(string path) =>
+        path.Contains('\0', StringComparison.Ordinal) ? path : Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+}
