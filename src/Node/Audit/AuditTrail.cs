@@ -268,6 +268,7 @@ internal sealed class AuditTrail(
         AuditLine line = Begin(method, failure is null ? login.Name : "", context);
         line.Text("name", isKnown ? login.Name : "");
         line.Text("token_name", failure is null ? authorizer.TokenNameOf(login.Password) : "");
+        WriteExpiredToken(line, authorizer.ExpiredTokenOf(context.Token) is null ? login.Password : null);
         if (!isKnown)
         {
             line.Switch("unknown_name", true);
@@ -282,6 +283,7 @@ internal sealed class AuditTrail(
         CallOrigin? origin = context.Origin;
         line.Text("user", user);
         line.Text("token", authorizer.TokenNameOf(context.Token));
+        WriteExpiredToken(line, context.Token);
         if (keepsAddresses)
         {
             line.Text("address", origin is { Address.Length: > 0 } ? origin.Address : ClientAddress.WithoutPort(context.Peer));
@@ -291,6 +293,15 @@ internal sealed class AuditTrail(
         line.Text("client", origin?.Client ?? "");
         line.Text("method", method);
         return line;
+    }
+
+    private void WriteExpiredToken(AuditLine line, string? text)
+    {
+        if (authorizer.ExpiredTokenOf(text) is { } token)
+        {
+            line.Text("expired_token", token.Name);
+            line.Text("token_user", token.User);
+        }
     }
 
     private void WriteSubject(AuditLine line, object request, object? response, long leaseKeys)

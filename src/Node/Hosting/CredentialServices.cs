@@ -16,6 +16,7 @@ internal static class CredentialServices
     {
         services.AddSingleton<Logins>();
         services.AddSingleton<NamedTokens>();
+        services.AddSingleton<TokenFindings>();
         services.AddSingleton<TokenUses>();
         services.AddHostedService(p => p.GetRequiredService<TokenUses>());
         services.AddSignOuts();

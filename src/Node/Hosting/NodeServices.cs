@@ -86,6 +86,7 @@ internal static partial class NodeServices
             [
                 p.GetRequiredService<CatchUpFindings>(),
                 p.GetRequiredService<CertificateFindings>(),
+                p.GetRequiredService<TokenFindings>(),
                 .. p.GetServices<AuthenticationGate>(),
                 new FileLimitFindings(OpenFileLimit.Current),
                 p.GetRequiredService<BackupJobs>(),

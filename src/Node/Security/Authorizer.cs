@@ -55,6 +55,13 @@ internal sealed class Authorizer(
     bool ICallerService.IsLockedOut(string user) =>
         auth.State is var state && state.CheckUser(new AuthIdentity(user, state.Revision)) is not null;
 
+    async ValueTask<Action> ICallerService.TrackPasswordAsync(CallContext context)
+    {
+        (AuthState state, AuthIdentity identity) = await IdentifyLocallyAsync(context);
+        string? user = context.Token is not null && identity.Token is null ? identity.User : null;
+        return () => ThrowIfError(user is not null && auth.IsEnabled && auth.State.HasEndedLoginsOf(user, state) ? EtcdErrors.InvalidAuthToken : null);
+    }
+
     bool ICallerService.LacksRootRole(string user) =>
         auth.State is var state && state.CheckRoot(new AuthIdentity(user, state.Revision)) is not null;
 
@@ -90,6 +97,10 @@ internal sealed class Authorizer(
 
     /// <summary>Returns the name of the caller's named token for display; empty if the caller has no valid one.</summary>
     public string TokenNameOf(string? token) => (auth.IsEnabled && token is not null ? FindNamedToken(token)?.Name : null) ?? "";
+
+    /// <summary>Returns the named token that the caller has presented after its expiry, for display; otherwise null.</summary>
+    public NamedTokenRow? ExpiredTokenOf(string? token) =>
+        auth.IsEnabled && token is not null ? namedTokens.FindExpired(BasicCredentials.Parse(token)?.Password ?? token) : null;
 
     /// <summary>Returns the header that names the caller in a log entry.</summary>
     /// <exception cref="EtcdException">The caller's named token has ended, or its limits forbid the request.</exception>

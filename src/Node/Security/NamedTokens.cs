@@ -59,8 +59,14 @@ internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator
             await reads.WaitAsync(context);
         }
 
-        if (Find(text) is not { } token || (user is not null && user != token.User))
+        if (FindStored(text) is not { } token || (user is not null && user != token.User))
         {
+            return null;
+        }
+
+        if (HasExpired(token))
+        {
+            Track(id).RefusedMs = NowMs;
             return null;
         }
 
@@ -70,12 +76,21 @@ internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator
     }
 
     /// <summary>Returns the token; null if the text is no valid token. Does not count as a use.</summary>
-    public NamedTokenRow? Find(string text) =>
-        NamedTokenText.IdOf(text) is { } id
-        && FindValid(id) is { } token
-        && CryptographicOperations.FixedTimeEquals(token.Hash.Span, NamedTokenText.HashOf(text).Span)
-            ? token
-            : null;
+    public NamedTokenRow? Find(string text) => FindStored(text) is { } token && !HasExpired(token) ? token : null;
+
+    /// <summary>Returns the token if the text was valid until it expired; otherwise null. Never use it to let a caller in.</summary>
+    public NamedTokenRow? FindExpired(string text) => FindStored(text) is { } token && HasExpired(token) ? token : null;
+
+    /// <summary>Returns the time since a client last used or tried the token, as far as this member knows. An open stream is a use.</summary>
+    public TimeSpan IdleTimeOf(NamedTokenRow token)
+    {
+        ActiveToken? active = _active.GetValueOrDefault(token.Id);
+        long usedMs = Math.Max(token.LastUse?.TimeMs ?? 0, active?.LastUse?.TimeMs ?? 0);
+        return active is { HasStreams: true } ? TimeSpan.Zero : TimeSpan.FromMilliseconds(NowMs - Math.Max(usedMs, active?.RefusedMs ?? 0));
+    }
+
+    /// <summary>Negative for a token that has expired.</summary>
+    public TimeSpan TimeLeftOf(NamedTokenRow token) => TimeSpan.FromMilliseconds(token.ExpiresMs - NowMs);
 
     public bool IsValid(string id) => FindValid(id) is not null;
 
@@ -134,8 +149,16 @@ internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator
     private bool IsDenied(InternalRaftRequest request, AuthIdentity caller) =>
         machine.CheckChangePermissions(request, caller) == EtcdErrors.PermissionDenied;
 
-    private NamedTokenRow? FindValid(string id) =>
-        machine.Auth.State.NamedTokens.Find(id) is { } token && (token.ExpiresMs == 0 || NowMs < token.ExpiresMs) ? token : null;
+    private NamedTokenRow? FindValid(string id) => machine.Auth.State.NamedTokens.Find(id) is { } token && !HasExpired(token) ? token : null;
+
+    private NamedTokenRow? FindStored(string text) =>
+        NamedTokenText.IdOf(text) is { } id
+        && machine.Auth.State.NamedTokens.Find(id) is { } token
+        && CryptographicOperations.FixedTimeEquals(token.Hash.Span, NamedTokenText.HashOf(text).Span)
+            ? token
+            : null;
+
+    private bool HasExpired(NamedTokenRow token) => token.ExpiresMs != 0 && NowMs >= token.ExpiresMs;
 }
 
 /// <summary>A named token that was used on this member: its last use, and the streams that must end with it. Thread-safe.</summary>
@@ -143,12 +166,22 @@ internal sealed class ActiveToken(string id, NamedTokens tokens)
 {
     private readonly ConcurrentDictionary<Action, bool> _streams = new();
     private volatile NamedTokenUse? _lastUse;
+    private long _refusedMs;
 
     public NamedTokenUse? LastUse
     {
         get => _lastUse;
         set => _lastUse = value;
     }
+
+    /// <summary>When a client last came with the token after its expiry; 0 if none has.</summary>
+    public long RefusedMs
+    {
+        get => Volatile.Read(ref _refusedMs);
+        set => Volatile.Write(ref _refusedMs, value);
+    }
+
+    public bool HasStreams => !_streams.IsEmpty;
 
     public bool IsValid => tokens.IsValid(id);
 

@@ -27,6 +27,12 @@ public interface ICallerService
     /// <summary>Whether authentication is on, and no user has this name. A stream that outlasts its login asks this.</summary>
     bool IsLockedOut(string user) => false;
 
+    /// <summary>
+    /// For a stream that outlasts its login. Returns a check that throws <see cref="Errors.EtcdException"/> once the password of that login
+    /// was replaced. The check of a named token or a certificate never throws.
+    /// </summary>
+    ValueTask<Action> TrackPasswordAsync(CallContext context) => new(static () => { });
+
     /// <summary>Whether authentication is on, and this user does not have the role root. Needs no valid login either.</summary>
     bool LacksRootRole(string user) => false;
 

@@ -77,14 +77,12 @@ public sealed class AuthState
     }
 
     /// <summary>
-    /// Whether the user was deleted since an earlier state, or may have been. A snapshot or a standby's copy skips states, and can hide a
-    /// deletion behind a new user of that name. Only a single step of the revision proves that a new hash is a change of the password.
+    /// Whether the user was deleted or got a new password since an earlier state. A new user of the same name has another hash too.
     /// </summary>
-    public bool MayHaveReplaced(string user, AuthState before)
+    public bool HasEndedLoginsOf(string user, AuthState before)
     {
         ArgumentNullException.ThrowIfNull(before);
-        return FindUser(user) is not { } found
-            || (found.Password != before.FindUser(user)?.Password && Revision != before.Revision + 1);
+        return FindUser(user) is not { } found || found.Password != before.FindUser(user)?.Password;
     }
 
     public EtcdError? CheckRead(in AuthIdentity caller, ByteString key, ByteString rangeEnd) =>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Services;
@@ -25,10 +26,13 @@ internal sealed class AuditedNode : IAsyncDisposable
 
     private string File => Path.Combine(_directory, "audit.log");
 
-    public static async Task<AuditedNode> StartAsync(params string[] flags)
+    public static Task<AuditedNode> StartAsync(params string[] flags) => StartAsync(static _ => { }, flags);
+
+    public static async Task<AuditedNode> StartAsync(Action<IServiceCollection> replace, params string[] flags)
     {
         string directory = Directory.CreateTempSubdirectory("webetcd-audit-").FullName;
-        return new AuditedNode(directory, await AuthNode.StartAsync([$"--audit-log={Path.Combine(directory, "audit.log")}", .. flags]));
+        string data = Directory.CreateTempSubdirectory("webetcd-auth-").FullName;
+        return new AuditedNode(directory, await AuthNode.StartAsync(data, [$"--audit-log={Path.Combine(directory, "audit.log")}", .. flags], replace));
     }
 
     /// <summary>All lines so far.</summary>

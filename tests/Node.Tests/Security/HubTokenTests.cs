@@ -19,20 +19,23 @@ namespace WebEtcd.Node.Tests.Security;
 public sealed class HubTokenTests
 {
     [Theory]
-    [InlineData(nameof(ClusterHub.ClusterEvents), false)]
-    [InlineData(nameof(ClusterHub.Metrics), false)]
-    [InlineData(nameof(ClusterHub.WatchKeys), false)]
-    [InlineData(nameof(ClusterHub.ClusterEvents), true)]
-    [InlineData(nameof(ClusterHub.Metrics), true)]
-    [InlineData(nameof(ClusterHub.WatchKeys), true)]
-    public async Task A_stream_ends_with_its_token_or_its_user_and_says_why(string method, bool hasLogin)
+    [InlineData(nameof(ClusterHub.ClusterEvents), "token")]
+    [InlineData(nameof(ClusterHub.Metrics), "token")]
+    [InlineData(nameof(ClusterHub.WatchKeys), "token")]
+    [InlineData(nameof(ClusterHub.ClusterEvents), "user")]
+    [InlineData(nameof(ClusterHub.Metrics), "user")]
+    [InlineData(nameof(ClusterHub.WatchKeys), "user")]
+    [InlineData(nameof(ClusterHub.ClusterEvents), "password")]
+    [InlineData(nameof(ClusterHub.Metrics), "password")]
+    [InlineData(nameof(ClusterHub.WatchKeys), "password")]
+    public async Task A_stream_ends_with_its_token_user_or_password_and_says_why(string method, string ending)
     {
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         await using AuthNode node = await TokenNode.StartAsync();
         CreatedToken token = await node.CreateTokenAsync("alice", "/app/");
         await using ServiceProvider services = new ServiceCollection().AddSingleton(node.Get<ICallerService>()).BuildServiceProvider();
         DefaultHttpContext http = new() { RequestServices = services };
-        http.Request.Headers.Authorization = "Bearer " + (hasLogin ? (await node.LoginAsync("alice", "apw")).Token : token.Secret);
+        http.Request.Headers.Authorization = "Bearer " + (ending != "token" ? (await node.LoginAsync("alice", "apw")).Token : token.Secret);
         using ClusterHub hub = new(new OneChange(), node.Get<IWatchService>(), TimeProvider.System) { Context = new Caller(http) };
         IAsyncEnumerable<object> stream = method switch
         {
@@ -44,7 +47,12 @@ public sealed class HubTokenTests
         Assert.True(await items.MoveNextAsync().AsTask().Soon());
 
         CallContext root = await node.LoginAsync("root", "rpw");
-        await (hasLogin ? node.Auth.UserDeleteAsync(new() { Name = "alice" }, root).AsTask() : node.RevokeAsync(token));
+        await (ending switch
+        {
+            "user" => node.Auth.UserDeleteAsync(new() { Name = "alice" }, root).AsTask(),
+            "password" => node.Auth.UserChangePasswordAsync(new() { Name = "alice", Password = "new" }, root).AsTask(),
+            _ => node.RevokeAsync(token),
+        });
         await node.PutAsync("/app/a", root);
 
         HubException end = await Assert.ThrowsAsync<HubException>(() => items.MoveNextAsync().AsTask().Soon());

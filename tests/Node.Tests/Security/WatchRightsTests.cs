@@ -85,7 +85,6 @@ public sealed class WatchRightsTests
 
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
-    [InlineData("password changed")]
     [InlineData("other user added")]
     [InlineData("other permission revoked")]
     [InlineData("role replaced by root")]
@@ -100,6 +99,37 @@ public sealed class WatchRightsTests
         await node.PutAsync("/app/a", await node.LoginAsync("root", "rpw"));
 
         Assert.Single((await ReadAsync(session)).Events);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("login", true)]
+    [InlineData("named token", false)]
+    [InlineData("certificate", false)]
+    public async Task A_new_password_ends_only_the_streams_of_logins(string credential, bool ends)
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        CallContext root = await node.LoginAsync("root", "rpw");
+        CallContext alice = credential switch
+        {
+            "login" => await node.LoginAsync("alice", "apw"),
+            "named token" => (await node.CreateTokenAsync("alice")).Caller(),
+            _ => new CallContext { CertificateUser = "alice" },
+        };
+        await using IWatchSession session = node.Get<IWatchService>().Open(alice);
+        await WatchAsync(session, "/app/a");
+        Action requirePassword = await node.Get<ICallerService>().TrackPasswordAsync(alice);
+        await ChangeAsync(node, root, "other user added");
+        requirePassword();
+
+        await ChangeAsync(node, root, "password changed");
+        await node.PutAsync("/app/a", root);
+
+        EtcdError? expected = ends ? EtcdErrors.InvalidAuthToken : null;
+        Assert.Equal(expected, await TokenNode.ErrorOfAsync(session.Responses.WaitToReadAsync(Cancellation)).Soon());
+        Assert.Equal(expected, (Record.Exception(requirePassword) as EtcdException)?.Error);
+        await node.Auth.DisableAsync(new AuthDisableRequest(), root);
+        requirePassword();
     }
 
     [Fact]

@@ -38,6 +38,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
     public async IAsyncEnumerable<EventBatch> ClusterEvents([EnumeratorCancellation] CancellationToken cancellation)
     {
         string user = await HubAccess.CheckAsync(Http);
+        Func<Task> checkAgain = await HubAccess.TrackAsync(Http, user);
         bool isRoot = await HubAccess.IsRootAsync(Http);
         using StreamSlot slot = TakeSlot();
         using ClusterSubscription subscription = observer.Subscribe();
@@ -54,7 +55,7 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
             // The initial state and the first change may contain the same event.
             events = [.. change.Events.Where(cursor.TryPass)];
             using HeldBytes? held = await output.ReserveAsync(EventBatch.SizeOf(events), cancellation);
-            await HubAccess.CheckAgainAsync(Http, user);
+            await checkAgain();
             isRoot = isRoot && !HubAccess.LacksRootRole(Http, user);
             if (events.Length > 0 || change.Skipped > 0)
             {
@@ -73,11 +74,12 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
         }
 
         string user = await HubAccess.CheckAsync(Http);
+        Func<Task> checkAgain = await HubAccess.TrackAsync(Http, user);
         using StreamSlot slot = TakeSlot();
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(intervalMs), time);
         do
         {
-            await HubAccess.CheckAgainAsync(Http, user);
+            await checkAgain();
             yield return MetricsMessage.Of(observer.Current, time.GetUtcNow());
         }
         while (await timer.WaitForNextTickAsync(cancellation));

@@ -125,12 +125,40 @@ internal static class HubAccess
 
     public static bool LacksRootRole(HttpContext http, string user) => CallersOf(http).LacksRootRole(user);
 
-    /// <summary>A running stream outlasts a session, but neither its user nor a named token.</summary>
-    /// <exception cref="HubException">The user was deleted, or the caller's named token was revoked or has expired.</exception>
-    public static Task CheckAgainAsync(HttpContext http, string user) =>
-        CallersOf(http).IsLockedOut(user) || (TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null)
+    /// <summary>
+    /// Returns the check that a running stream repeats. The stream outlasts a session, but not its user, its password or a named token:
+    /// the check then throws <see cref="HubException"/>.
+    /// </summary>
+    public static async Task<Func<Task>> TrackAsync(HttpContext http, string user)
+    {
+        Action requirePassword;
+        try
+        {
+            requirePassword = await CallersOf(http).TrackPasswordAsync(ContextOf(http, http.RequestAborted));
+        }
+        catch (EtcdException error)
+        {
+            throw new HubException(error.Message);
+        }
+
+        return () => CheckAgainAsync(http, user, requirePassword);
+    }
+
+    private static Task CheckAgainAsync(HttpContext http, string user, Action requirePassword)
+    {
+        try
+        {
+            requirePassword();
+        }
+        catch (EtcdException error)
+        {
+            throw new HubException(error.Message);
+        }
+
+        return CallersOf(http).IsLockedOut(user) || (TokenOf(http) is { } token && NamedTokenText.IdOf(token) is not null)
             ? CheckAsync(http)
             : Task.CompletedTask;
+    }
 
     /// <summary>Returns the token that the client sent when it connected; null if it sent none.</summary>
     private static string? TokenOf(HttpContext http) =>

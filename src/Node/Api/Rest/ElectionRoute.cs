@@ -67,6 +67,7 @@ internal sealed class ElectionRoute(
     private async Task StreamAsync(RestCall call, ulong? after)
     {
         long? seconds = call.Query.GetSeconds("timeout", 1, KeyWatcher.MaxTimeoutSeconds);
+        Action requirePassword = await callers.TrackPasswordAsync(call.Context);
         KeyWatcher.SetHeaders(call.Http.Response);
         if (HttpMethods.IsHead(call.Http.Request.Method))
         {
@@ -85,7 +86,7 @@ internal sealed class ElectionRoute(
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.Context.Cancellation);
         try
         {
-            await SendAsync(call, subscription, events, sentTerm, end.Token);
+            await SendAsync(call, subscription, events, sentTerm, requirePassword, end.Token);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
@@ -99,7 +100,8 @@ internal sealed class ElectionRoute(
     }
 
     /// <summary>The observer publishes a change at least once a second, which also drives the heartbeats.</summary>
-    private async Task SendAsync(RestCall call, ClusterSubscription subscription, EventWriter events, ulong sentTerm, CancellationToken cancellation)
+    private async Task SendAsync(
+        RestCall call, ClusterSubscription subscription, EventWriter events, ulong sentTerm, Action requirePassword, CancellationToken cancellation)
     {
         long sentAt = time.GetTimestamp();
         bool isPending = true;
@@ -115,7 +117,8 @@ internal sealed class ElectionRoute(
                 continue;
             }
 
-            // The caller's token may have been revoked, or authentication turned on.
+            // The caller's token may have been revoked, or authentication turned on. A JWT stays valid after a new password.
+            requirePassword();
             await callers.RequireSignInAsync(call.Context);
             foreach (Election election in complete)
             {

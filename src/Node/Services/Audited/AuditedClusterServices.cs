@@ -122,6 +122,8 @@ internal sealed class AuditedCallerService(ICallerService inner, AuditTrail trai
 
     public bool IsLockedOut(string user) => inner.IsLockedOut(user);
 
+    public ValueTask<Action> TrackPasswordAsync(CallContext context) => inner.TrackPasswordAsync(context);
+
     public bool LacksRootRole(string user) => inner.LacksRootRole(user);
 
     public bool MayOnlyRead(string? token) => inner.MayOnlyRead(token);

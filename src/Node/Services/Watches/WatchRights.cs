@@ -65,7 +65,7 @@ internal sealed class WatchRights(
     }
 
     /// <summary>
-    /// Ends the stream if it has no user any more. Otherwise cancels the watchers that the user may no longer have, and then ends their
+    /// Ends the stream if its user is gone, or has a new password. Otherwise cancels the watchers that the user may no longer have, and then ends their
     /// stream. Clients need both: python-etcd3 ignores a cancellation, and npm's etcd3 ignores the refusal of a watcher that it resumes.
     /// </summary>
     public void Apply(AuthState before, AuthState after)
@@ -116,7 +116,7 @@ internal sealed class WatchRights(
     /// </summary>
     private bool HasLostUser(AuthState before, AuthState after) => context.Token is not null
         && _caller.User is { } user
-        && (_caller.Token is null ? after.MayHaveReplaced(user, before) : after.FindUser(user) is null);
+        && (_caller.Token is null ? after.HasEndedLoginsOf(user, before) : after.FindUser(user) is null);
 
     private void EndWithToken() => end(EtcdErrors.InvalidAuthToken);
 }

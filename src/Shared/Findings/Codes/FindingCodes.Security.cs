@@ -37,6 +37,13 @@ public static partial class FindingCodes
         EndsWithoutProof = true,
     };
 
+    public static FindingCode TokenDates { get; } = new(
+        "token-dates", FindingTopic.Settings, FindingScope.ThisMember,
+        "A named token that clients use expires soon, or has expired.")
+    {
+        EndsWithoutProof = true,
+    };
+
     public static FindingCode TlsFileUnusable { get; } = new(
         "tls-file-unusable", FindingTopic.Settings, FindingScope.ThisMember,
         "A TLS file cannot be used, so the next start would fail.");

@@ -180,14 +180,13 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
 
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
-    [InlineData(Ending.DeletionAndRecreation, false, false, true)]
-    [InlineData(Ending.DeletionAndRecreation, false, true, true)]
-    [InlineData(Ending.PasswordChange, false, false, false)]
-    [InlineData(Ending.PasswordChange, false, true, false)]
-    [InlineData(Ending.PasswordChange, true, false, true)]
-    [InlineData(Ending.PasswordChange, true, true, true)]
-    public async Task A_watch_ends_if_skipped_states_may_hide_the_deletion_of_its_user(
-        Ending ending, bool hasOtherChange, bool isStandby, bool ends)
+    [InlineData(Ending.DeletionAndRecreation, false, false)]
+    [InlineData(Ending.DeletionAndRecreation, false, true)]
+    [InlineData(Ending.PasswordChange, false, false)]
+    [InlineData(Ending.PasswordChange, false, true)]
+    [InlineData(Ending.PasswordChange, true, false)]
+    [InlineData(Ending.PasswordChange, true, true)]
+    public async Task A_watch_ends_with_its_login_in_a_snapshot_and_on_a_standby(Ending ending, bool hasOtherChange, bool isStandby)
     {
         AuthCluster cluster = isStandby ? Standby : Main;
         (Access access, CallContext login) = await SignInAsync(ending, cluster);
@@ -205,7 +204,7 @@ public sealed class EndingTests(EndingClusters clusters) : IClassFixture<EndingC
         await (isStandby ? ChangeAsync() : Main.SendBySnapshotAsync(member, ChangeAsync));
         await cluster.CatchUpAsync();
 
-        Assert.Equal(ends ? EtcdErrors.InvalidAuthToken : null, await FindEndAsync(byLogin));
+        Assert.Equal(EtcdErrors.InvalidAuthToken, await FindEndAsync(byLogin));
         Assert.Null(await FindEndAsync(byCertificate));
     }
 
