@@ -200,6 +200,7 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
         Usage: webetcd take-over [flags]
         Makes a standby cluster (one started with --follow) take over from its source: waits for the last
         revision, compares both histories, and accepts writes. If a step fails, the source remains the active cluster.
+        It needs --fence, --fence=false or --without-source, unless it is a --dry-run or --unfence.
         --endpoints names members of the standby, not of the source.
         Exit codes: 0 done, or ready with --dry-run; 1 not done; 2 bad arguments; 3 no member answers, so the result is unknown.
         """;
@@ -207,14 +208,22 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
     private static readonly Flag<TakeOverOptions>[] Flags =
     [
         new("dry-run", "false", "Change nothing; show the steps and what is missing.", (o, v) => o.IsDryRun = FlagText.ParseBoolean(v)) { IsSwitch = true },
-        new("fence", "false", "Block writes at the source first (with a CORRUPT alarm), so that no write is lost\n    while clients still write there. Reads and watches there continue.", (o, v) => o.Fences = FlagText.ParseBoolean(v)) { IsSwitch = true },
+        new(
+            "fence",
+            null,
+            "Block writes at the source first (with a CORRUPT alarm), so that no write is lost\n    while clients still write there. "
+                + "Reads and watches there continue.\n    With --fence=false, both clusters accept writes afterwards.",
+            (o, v) => o._fences = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("unfence", "false", "Become a standby again and unblock writes at the source. Only possible until the first write here.", (o, v) => o.Unfences = FlagText.ParseBoolean(v)) { IsSwitch = true },
         new("without-source", "false", "Take over even if the source does not answer, or was restored or replaced.\n    Its last writes may be missing, and it must not accept writes again.", (o, v) => o.AcceptsLostSource = FlagText.ParseBoolean(v)) { IsSwitch = true },
     ];
 
+    /// <summary>Null if the flag is not given.</summary>
+    private bool? _fences;
+
     public bool IsDryRun { get; private set; }
 
-    public bool Fences { get; private set; }
+    public bool Fences => _fences == true;
 
     public bool Unfences { get; private set; }
 
@@ -227,6 +236,12 @@ internal sealed class TakeOverOptions() : ClientOptions<TakeOverOptions>("take-o
         if (options.Unfences && (options.Fences || options.IsDryRun || options.AcceptsLostSource))
         {
             options.Errors.Add("--unfence rolls a takeover back, so it cannot be combined with --fence, --dry-run or --without-source.");
+        }
+
+        if (options is { _fences: null, AcceptsLostSource: false, IsDryRun: false, Unfences: false, Errors.Count: 0 })
+        {
+            options.Errors.Add("Choose what happens to the source: --fence blocks its writes. --fence=false leaves it writable, "
+                + "and its later writes never reach this cluster. --without-source is for a source that is lost.");
         }
 
         return options;

@@ -24,7 +24,7 @@ public sealed class ClientOptionsTests
 
         Assert.Equal(expected, Describe(HealthOptions.Parse(args)));
         Assert.Equal(expected, Describe(DoctorOptions.Parse(args)));
-        Assert.Equal(expected, Describe(TakeOverOptions.Parse(args)));
+        Assert.Equal(expected, Describe(TakeOverOptions.Parse([.. args, "--fence"])));
         Assert.Equal(expected, Describe(ChangesOptions.Parse(args, DateTimeOffset.UnixEpoch)));
     }
 

@@ -49,7 +49,7 @@ public sealed class TakeOverCommandTests
     {
         await using FakeMember member = await FakeMember.StartAsync("half a li", "independent");
 
-        (int code, string output) = await RunAsync("--endpoints", member.Url);
+        (int code, string output) = await RunAsync("--endpoints", member.Url, "--fence");
 
         Assert.Equal(0, code);
         Assert.Contains("The cluster continues the takeover automatically.", output, StringComparison.Ordinal);
@@ -58,10 +58,25 @@ public sealed class TakeOverCommandTests
     [Fact]
     public async Task Without_an_answer_nothing_was_done()
     {
-        (int code, _) = await RunAsync("--endpoints", "http://127.0.0.1:1");
+        (int code, _) = await RunAsync("--endpoints", "http://127.0.0.1:1", "--fence");
         Assert.Equal(1, code);
         (code, _) = await RunAsync("--unfence", "--fence");
         Assert.Equal(2, code);
+    }
+
+    [Theory]
+    [InlineData("--dry-run=false", 2, "--fence=false leaves it writable")]
+    [InlineData("--without-source=false", 2, "--fence=false leaves it writable")]
+    [InlineData("--fence=false", 0, "it may still accept writes")]
+    public async Task A_takeover_needs_a_choice_about_the_source(string flag, int exitCode, string text)
+    {
+        await using FakeMember member = await FakeMember.StartAsync(Done, "independent");
+
+        (int code, string output) = await RunAsync("--endpoints", member.Url, flag);
+
+        Assert.Equal(exitCode, code);
+        Assert.Contains(text, output, StringComparison.Ordinal);
+        Assert.Equal(exitCode == 0, member.Query?.Contains("fence=false", StringComparison.Ordinal) == true);
     }
 
     [Fact]
@@ -93,7 +108,7 @@ public sealed class TakeOverCommandTests
         await using FakeMember member = await FakeMember.StartAsync(Done, "independent");
         member.IsEtcd = true;
 
-        (int code, string output) = await RunAsync("--endpoints", member.Url);
+        (int code, string output) = await RunAsync("--endpoints", member.Url, "--fence");
 
         Assert.Equal(1, code);
         Assert.Contains($"{member.Url}: the member answers 404", output, StringComparison.Ordinal);

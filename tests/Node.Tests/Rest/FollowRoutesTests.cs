@@ -60,6 +60,28 @@ public sealed class FollowRoutesTests
         Assert.Equal(new TakeOverOptions(IsDryRun: false, FencesSource: true, AcceptsLostSource: false), follow.Options);
     }
 
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("", null)]
+    [InlineData("?fence=", null)]
+    [InlineData("?withoutSource=", null)]
+    [InlineData("?dryRun=false&withoutSource=false", null)]
+    [InlineData("?fence=true", true)]
+    [InlineData("?fence=false", false)]
+    [InlineData("?withoutSource", false)]
+    [InlineData("?dryRun", false)]
+    public async Task A_takeover_needs_a_choice_about_the_source(string query, bool? fences)
+    {
+        FakeFollow follow = new();
+        follow.SecondStep.SetResult();
+        await using WebApplication app = await StartAsync(follow);
+        using HttpClient client = ClientOf(app);
+
+        using HttpResponseMessage response = await client.PostAsync("/api/v1/follow/take-over" + query, null);
+
+        Assert.Equal((fences is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK, fences), (response.StatusCode, follow.Options?.FencesSource));
+    }
+
     [Fact]
     public async Task A_refusal_is_a_problem_with_its_reason()
     {

@@ -58,7 +58,7 @@ public sealed class FollowFlagTests : TlsFlagTest
         ClusterMember standby = cluster.Members[0];
         await cluster.StartAsync();
         await AwaitCopyAsync(source, standby);
-        await Eventually.TrueAsync("the takeover", async () => (await standby.PostAsync("/api/v1/follow/take-over", body: null)).IsOk);
+        await Eventually.TrueAsync("the takeover", async () => (await standby.PostAsync("/api/v1/follow/take-over?fence=false", body: null)).IsOk);
         await standby.PutAsync("a", "own");
         await standby.KillAsync();
         standby.OwnFlags = ["--follow-read-only"];

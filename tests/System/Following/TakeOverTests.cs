@@ -109,7 +109,7 @@ public sealed class TakeOverTests : ClusterTest
         Assert.Equal(revision, (await here.RangeAsync(new RangeRequest { Key = put.Key, Serializable = true }, Timeout)).Value.Kvs[0].ModRevision);
 
         // Without a fence, the takeover would lose what clients still write to the source.
-        Task<CommandRun> refused = RunCommandAsync("take-over", $"--endpoints={copy.Endpoints}");
+        Task<CommandRun> refused = RunCommandAsync("take-over", $"--endpoints={copy.Endpoints}", "--fence=false");
         while (!refused.IsCompleted)
         {
             Assert.True((await there.PutAsync(put, Timeout)).IsOk);

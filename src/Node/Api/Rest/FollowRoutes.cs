@@ -37,7 +37,7 @@ internal sealed class FollowRoutes(IFollowService? follow = null) : IRestRoutes
             .WithSummary("Takes over from the source cluster. webetcd take-over calls this.")
             .WithParameters(
                 Flag("dryRun", "Changes nothing, and lists the steps and what is missing.", example: true),
-                Flag("fence", "Blocks writes at the source first."),
+                Flag("fence", "Blocks writes at the source first. Required, as true or false, unless dryRun or withoutSource is true."),
                 Flag("withoutSource", "Takes over even if the source does not answer. Its last writes may be missing."))
             .WithMetadata(RouteTrait.RefusesBody)
             .WithResponse("A line of JSON for each step that begins or ends.", [RestContent.Of<TakeOverStepBody>(LinesOfJson)]);
@@ -78,6 +78,14 @@ internal sealed class FollowRoutes(IFollowService? follow = null) : IRestRoutes
     {
         IFollowService service = RequireFollowing();
         TakeOverOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("fence"), call.Query.GetFlag("withoutSource"));
+        if (options is { IsDryRun: false, AcceptsLostSource: false } && !call.Query.Has("fence"))
+        {
+            throw QueryParameters.Invalid(
+                "fence",
+                "is missing. fence=true blocks the source's writes. fence=false leaves it writable, and its later writes never reach "
+                    + "this cluster. withoutSource is for a source that is lost");
+        }
+
         HttpResponse response = call.Http.Response;
         ArrayBufferWriter<byte> line = new();
         await foreach (TakeOverStep step in service.TakeOverAsync(options, call.Context))
