@@ -56,6 +56,11 @@ internal sealed class CallFilter(
             }
 
             call = new RestCall(http, http.Features.GetRequiredFeature<UndecodedPath>(), gatewayCall.Context);
+            if (rules.IsDescribed)
+            {
+                call.RefuseBareSlash();
+            }
+
             if (rules.KnownParameters is { } known)
             {
                 call.Query.AllowParameters(known);

@@ -166,10 +166,11 @@ internal sealed class JsonFields
         }
     }
 
-    public bool GetFlag(string name) => _fields.GetValueOrDefault(name).ValueKind switch
+    public bool GetFlag(string name, bool ifAbsent = false) => _fields.GetValueOrDefault(name).ValueKind switch
     {
         JsonValueKind.True => true,
-        JsonValueKind.False or JsonValueKind.Undefined => false,
+        JsonValueKind.False => false,
+        JsonValueKind.Undefined => ifAbsent,
         _ => throw Invalid($"'{name}' must be true or false, without quotes"),
     };
 }

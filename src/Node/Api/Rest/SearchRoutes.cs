@@ -67,6 +67,7 @@ internal sealed class SearchRoutes(
             .WithName(name)
             .WithDescription(
                 "With regex, $1 in 'with' stands for the first group. With wholeWord, only whole words are replaced. "
+                + "Upper and lower case must match unless matchCase is false. "
                 + "A dry run lists each different change of a word in 'changes'.")
             .WithParameters(
                 folder,
@@ -137,7 +138,7 @@ internal sealed class SearchRoutes(
             Find = body.RequireText("find"),
             Replacement = body.RequireText("with"),
             IsPattern = body.GetFlag("regex"),
-            MatchesCase = body.GetFlag("matchCase"),
+            MatchesCase = body.GetFlag("matchCase", ifAbsent: true),
             WholeWords = body.GetFlag("wholeWord"),
         };
         ReplacePlanner planner = new(keys, browser, await runs.RulesAsync(call.Context));

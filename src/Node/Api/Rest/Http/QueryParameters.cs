@@ -10,8 +10,11 @@ internal sealed class QueryParameters
 {
     private readonly Dictionary<string, byte[]> _values = new(StringComparer.Ordinal);
 
+    /// <summary>The parameters of a write that have an equals sign but no value, as an unset variable of a script leaves them.</summary>
+    private readonly HashSet<string> _unset = new(StringComparer.Ordinal);
+
     /// <exception cref="ProblemException">A parameter is repeated or badly encoded.</exception>
-    public QueryParameters(string? query)
+    public QueryParameters(string? query, bool isWrite = false)
     {
         foreach (string part in (query ?? "").TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries))
         {
@@ -21,6 +24,11 @@ internal sealed class QueryParameters
             if (!_values.TryAdd(name, value))
             {
                 throw Invalid(name, "comes more than once");
+            }
+
+            if (isWrite && equals >= 0 && value.Length == 0)
+            {
+                _unset.Add(name);
             }
         }
     }
@@ -43,10 +51,15 @@ internal sealed class QueryParameters
     public string? GetText(string name) => _values.TryGetValue(name, out byte[]? value) ? Encoding.UTF8.GetString(value) : null;
 
     /// <summary>Returns true if the parameter has no value, or is <c>true</c> as any common language prints it.</summary>
-    /// <remarks>An empty value counts as none, because the URL classes of browsers and of Go write <c>?prefix</c> as <c>?prefix=</c>.</remarks>
+    /// <remarks>
+    /// In a read, an empty value counts as none, because the URL classes of browsers and of Go write <c>?prefix</c> as <c>?prefix=</c>.
+    /// A write accepts that only for <c>dryRun</c>, which changes nothing.
+    /// </remarks>
     public bool GetFlag(string name) => GetText(name)?.ToLowerInvariant() switch
     {
         null or "false" or "0" => false,
+        "" when name != "dryRun" && _unset.Contains(name) =>
+            throw Invalid(name, $"has '=' but no value, as an unset variable leaves it. Write {name}=true or {name}=false"),
         "" or "true" or "1" => true,
         _ => throw Invalid(name, "is a switch: use its name alone, or with true or false as its value"),
     };

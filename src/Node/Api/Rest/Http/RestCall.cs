@@ -10,12 +10,15 @@ internal sealed class RestCall
 
     private static readonly byte[] FirstKey = [0];
 
+    private readonly UndecodedPath _target;
+
     /// <exception cref="ProblemException">The key or a parameter is badly encoded, or the key is given twice.</exception>
     public RestCall(HttpContext http, UndecodedPath target, CallContext context)
     {
         Http = http;
         Context = context;
-        Query = new QueryParameters(http.Request.QueryString.Value);
+        _target = target;
+        Query = new QueryParameters(http.Request.QueryString.Value, IsWrite);
         byte[] pathKey = PercentText.Decode(target.Key);
         byte[]? queryKey = Query.GetBytes(KeyParameter);
         if (pathKey.Length > 0 && queryKey is not null)
@@ -47,6 +50,8 @@ internal sealed class RestCall
     /// <summary>End of the range in requests of etcd; empty for a single key.</summary>
     public byte[] RangeEnd => IsPrefix ? KeyRange.EndOfPrefix(Key) : [];
 
+    private bool IsWrite => !HttpMethods.IsGet(Http.Request.Method) && !HttpMethods.IsHead(Http.Request.Method);
+
     /// <summary>Makes the call a parameter of handlers.</summary>
     public static ValueTask<RestCall?> BindAsync(HttpContext http) => new(http.Features.Get<RestCall>());
 
@@ -59,6 +64,19 @@ internal sealed class RestCall
         if (Key.Length == 0)
         {
             throw new ProblemException(400, "no_key", $"Name a key behind {UndecodedPath.Root}/keys/, or in the parameter 'key'.");
+        }
+    }
+
+    /// <exception cref="ProblemException">The call is a write, and its path ends with the slash after the resource.</exception>
+    public void RefuseBareSlash()
+    {
+        if (IsWrite && _target.Key is "")
+        {
+            throw new ProblemException(
+                400,
+                "no_key",
+                $"Nothing follows {UndecodedPath.Root}/{_target.Resource}/, as after an unset variable. "
+                    + "Put the key or folder behind the slash. If none is meant, leave out the slash.");
         }
     }
 

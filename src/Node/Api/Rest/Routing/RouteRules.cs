@@ -4,8 +4,9 @@ using WebEtcd.Node.Api.Rest.Http;
 namespace WebEtcd.Node.Api.Rest.Routing;
 
 /// <summary>What the metadata of a route says about its calls.</summary>
+/// <param name="IsDescribed">False for a route that exists to explain a mistake in the path.</param>
 /// <param name="KnownParameters">The names that the query may have; null if the handler checks them.</param>
-internal sealed record RouteRules(bool EndsWhenServerStops, bool SuggestsKeys, bool RefusesBody, string[]? KnownParameters)
+internal sealed record RouteRules(bool EndsWhenServerStops, bool SuggestsKeys, bool RefusesBody, bool IsDescribed, string[]? KnownParameters)
 {
     public static RouteRules Of(IList<object> metadata)
     {
@@ -21,6 +22,7 @@ internal sealed record RouteRules(bool EndsWhenServerStops, bool SuggestsKeys, b
             metadata.Contains(RouteTrait.EndsWhenServerStops),
             metadata.Contains(RouteTrait.SuggestsKeys),
             metadata.Contains(RouteTrait.RefusesBody),
+            !metadata.OfType<IExcludeFromDescriptionMetadata>().Any(),
             metadata.Contains(RouteTrait.ChecksOwnParameters) ? null : [.. names]);
     }
 }
