@@ -154,6 +154,26 @@ public sealed class RecipeTests : ClusterTest
         Assert.Equal(2, (await client.GetAsync("/keys?serializable", ("Authorization", login))).Ok().Json.GetProperty("count").GetInt32());
     }
 
+    [Theory]
+    [InlineData("mirror", "mirror app/A A")]
+    [InlineData("mirror_folder", "mirror_folder app A true")]
+    [InlineData("mirror_folder", "mirror_folder empty A true")]
+    [InlineData("read_keys", "read_keys app/A")]
+    public async Task Only_the_user_can_read_the_file(string function, string call)
+    {
+        string printed = await RunAsync(await StartOneAsync(), function, FolderScript + $"""
+            umask 022
+            put app/A secret
+            touch A.new
+            {call} > loop.log 2>&1 &
+            trap "kill $! 2> /dev/null || true" EXIT
+            until test -e A; do sleep 1; done
+            ls -l A | cut -c 1-10
+            """);
+
+        Assert.Equal("-rw-------", printed);
+    }
+
     /// <summary>Runs a script after the definition of a function of the page. Returns its output without line breaks.</summary>
     private static async Task<string> RunAsync(ClusterMember member, string function, string script)
     {
