@@ -168,9 +168,9 @@ internal sealed class Http2Connection
             throw new Http2Exception(Http2Error.EnhanceYourCalm, "too many requests were reset");
         }
 
-        // The fallback server answers a header that is somewhat too large with status 431.
+        // A header that is somewhat too large gets an answer that says so. The fallback server sends status 431.
         bool isForwarded = _fallback is not null && _fallback.Takes(header);
-        bool isTooLarge = headerBytes > (isForwarded ? 2 : 1) * Http2Input.MaxHeaderListBytes;
+        bool isTooLarge = headerBytes > 2 * Http2Input.MaxHeaderListBytes;
         if (isTooLarge || _goAway.IsRefusing || HasTooManyStreams())
         {
             _output.SendControlFrame(Http2FrameType.ResetStream, id, (uint)(isTooLarge ? Http2Error.EnhanceYourCalm : Http2Error.RefusedStream));
@@ -196,6 +196,7 @@ internal sealed class Http2Connection
             return;
         }
 
+        stream.Context.IsHeaderTooLarge = headerBytes > Http2Input.MaxHeaderListBytes;
         Timeouts.OnUsed(Environment.TickCount64);
         _streams.Add(stream);
         _newRequests.Add(stream);

@@ -80,6 +80,9 @@ internal sealed class StreamContext :
 
     bool IFeatureCollection.IsReadOnly => false;
 
+    /// <summary>Whether the header exceeds <see cref="Http2Input.MaxHeaderListBytes"/>. The application must then refuse the request.</summary>
+    public bool IsHeaderTooLarge { get; set; }
+
     int IFeatureCollection.Revision => _addedFeatures?.Revision ?? 0;
 
     object? IFeatureCollection.this[Type key]

@@ -20,8 +20,11 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
 
     public ValueTask<SpacePage> MeasureSpaceAsync(SpaceQuery query, CallContext context) => inner.MeasureSpaceAsync(query, context);
 
-    public async ValueTask<IReadOnlyList<KeyPreview>> PreviewAsync(PreviewQuery query, CallContext context) =>
-        [.. (await inner.PreviewAsync(query, context)).Select(masks.Of)];
+    public async ValueTask<IReadOnlyList<KeyPreview>> PreviewAsync(PreviewQuery query, CallContext context)
+    {
+        IReadOnlyList<KeyPreview> previews = await inner.PreviewAsync(query, context);
+        return await ValueAdmission.RunAsync<IReadOnlyList<KeyPreview>>(() => [.. previews.Select(masks.Of)], context);
+    }
 
     public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);
 }
@@ -70,36 +73,51 @@ internal sealed class MaskedChangeLogService(IChangeLogService inner, Masks mask
 /// <summary>Hides masked values that candidates of elections proclaim.</summary>
 internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Masks masks) : IQueueBrowserService
 {
-    public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context) => masks.Of(await inner.ListAsync(query, context));
+    public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context)
+    {
+        QueuePage page = await inner.ListAsync(query, context);
+        return await ValueAdmission.RunAsync(() => masks.Of(page), context);
+    }
 }
 
 /// <summary>Refuses writes on a read-only dashboard, and hides masked values.</summary>
 internal sealed class GuardedKeyValueService(IKeyValueService service, PageServices pages, Masks masks)
     : RestrictedService<IKeyValueService>(service, pages), IKeyValueService
 {
-    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context)
-    {
-        RangeResponse answer = await Reading.RangeAsync(request, context);
-        return await Interpretation.RunAsync(() => masks.Of(answer), context.Cancellation);
-    }
+    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => await ValueAdmission.ReadAsync(
+        async () =>
+        {
+            RangeResponse answer = await Reading.RangeAsync(request, context);
+            return await ValueAdmission.RunAsync(() => masks.Of(answer), context);
+        },
+        context);
 
     public async ValueTask<PutResponse> PutAsync(PutRequest request, CallContext context)
     {
         IKeyValueService keys = Changing;
         masks.Check(request);
-        return masks.Of(await keys.PutAsync(request, context));
+        PutResponse answer = await keys.PutAsync(request, context);
+        return await MaskResultAsync(() => masks.Of(answer));
     }
 
-    public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) => masks.Of(await Changing.DeleteRangeAsync(request, context));
+    public async ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context)
+    {
+        DeleteRangeResponse answer = await Changing.DeleteRangeAsync(request, context);
+        return await MaskResultAsync(() => masks.Of(answer));
+    }
 
     public async ValueTask<TxnResponse> TxnAsync(TxnRequest request, CallContext context)
     {
         IKeyValueService keys = HasWrites(request) ? Changing : Reading;
         masks.Check(request);
-        return masks.Of(await keys.TxnAsync(request, context));
+        TxnResponse answer = await keys.TxnAsync(request, context);
+        return await MaskResultAsync(() => masks.Of(answer));
     }
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => Changing.CompactAsync(request, context);
+
+    /// <summary>The result of a write is never refused, so it needs no seat.</summary>
+    private static ValueTask<T> MaskResultAsync<T>(Func<T> mask) => ValueThreads.RunAsync(mask, CancellationToken.None);
 
     private static bool HasWrites(TxnRequest txn) => txn.Success.Concat(txn.Failure).Any(op =>
         op.RequestCase is RequestOp.RequestOneofCase.RequestPut or RequestOp.RequestOneofCase.RequestDeleteRange || (op.RequestTxn is { } nested && HasWrites(nested)));

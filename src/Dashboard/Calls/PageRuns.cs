@@ -10,6 +10,8 @@ internal sealed class PageRuns(RunService service, PageServices pages) : Restric
 {
     public int MostKeys => Reading.MostKeys;
 
+    public long MostWrittenBytes => Reading.MostWrittenBytes;
+
     /// <inheritdoc cref="RunService.Forecast"/>
     public StepForecast Forecast(BulkPlan plan) => Reading.Forecast(plan);
 

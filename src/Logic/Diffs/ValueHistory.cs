@@ -6,7 +6,7 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Diffs;
 
-/// <summary>Reads values at earlier revisions, with the rights of the user.</summary>
+/// <summary>Reads values at earlier revisions, with the rights of the user. Call it within the <see cref="ValueAdmission"/>.</summary>
 /// <param name="hide">Hides the secrets of two values that are compared; null to show them.</param>
 /// <param name="isMasked">Whether <paramref name="keys"/> returns a mask in place of the values of a key; null if it never does.</param>
 internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null, Func<ReadOnlySpan<byte>, bool>? isMasked = null)
@@ -61,9 +61,9 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
                 continue;
             }
 
-            (ByteString? before, ByteString? after) = await ReadPairAsync(key, earlier, later, call);
-            bytesRead += (before?.Length ?? 0) + (after?.Length ?? 0);
-            briefs.Add(await Interpretation.RunAsync(() => DiffBrief.Of(before, after), call.Cancellation));
+            (DiffBrief? brief, int bytes) = await ValueAdmission.ReadAsync(() => ReadBriefAsync(key, earlier, later, call), call);
+            bytesRead += bytes;
+            briefs.Add(brief);
         }
 
         return briefs;
@@ -74,18 +74,27 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
     {
         // Two steps, because a comparison that needs the turn for large trees is repeated, and hiding can be slow.
         (before, after) = await HideAsync(key, before, after, call);
-        return await Interpretation.RunAsync(() => ValueDiff.Of(before, after), call.Cancellation);
+        return await ValueAdmission.RunAsync(() => ValueDiff.Of(before, after), call);
+    }
+
+    private async Task<(DiffBrief? Brief, int Bytes)> ReadBriefAsync(ReadOnlyMemory<byte> key, long earlier, long later, CallContext call)
+    {
+        (ByteString? before, ByteString? after) = await ReadPairAsync(key, earlier, later, call);
+        return (await ValueAdmission.RunAsync(() => DiffBrief.Of(before, after), call), (before?.Length ?? 0) + (after?.Length ?? 0));
     }
 
     private ValueTask<(ByteString? Before, ByteString? After)> HideAsync(
         ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call) =>
-        Interpretation.RunAsync(() => hide?.Invoke(key.ToArray(), before, after) ?? (before, after), call.Cancellation);
+        ValueAdmission.RunAsync(() => hide?.Invoke(key.ToArray(), before, after) ?? (before, after), call);
 
     private async Task<KeyValue?> ReadVersionAsync(ReadOnlyMemory<byte> key, long revision, CallContext call)
     {
         // Serializable: this member has applied the revision already, so a read index would only cost time.
+        ValueAdmission.Expect(key.Length);
         RangeRequest range = new() { Key = ByteString.CopyFrom(key.Span), Revision = revision, Serializable = true };
-        return (await keys.RangeAsync(range, call)).Kvs.FirstOrDefault();
+        KeyValue? version = (await keys.RangeAsync(range, call)).Kvs.FirstOrDefault();
+        ValueAdmission.Expect(version?.Value.Length ?? 0);
+        return version;
     }
 }
 

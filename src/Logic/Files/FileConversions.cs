@@ -1,4 +1,6 @@
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Logic.Files;
 
@@ -6,9 +8,9 @@ namespace WebEtcd.Logic.Files;
 /// Limits the imports and exports of all pages and of the REST API. Converting a file takes about eight times its size in memory, so only
 /// one is converted at a time. Thread-safe.
 /// </summary>
-public sealed class FileConversions(MemoryBudget budget) : IDisposable
+public sealed class FileConversions(MemoryBudget budget)
 {
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly FairGate _gate = new("imports, exports and bulk operations", static () => 1, TimeProvider.System);
     private long _downloadBytes;
 
     /// <summary>The largest file at the moment.</summary>
@@ -30,17 +32,18 @@ public sealed class FileConversions(MemoryBudget budget) : IDisposable
 
     /// <summary>Writes a file for a page, and counts it until it is sent. The REST API counts its files as responses.</summary>
     /// <param name="write">Gets <see cref="MostTextBytes"/>.</param>
-    public async Task DownloadAsync(Func<long, byte[]> write, Func<byte[], Task> send, CancellationToken cancellation)
+    public async Task DownloadAsync(Func<long, byte[]> write, Func<byte[], Task> send, CallContext call)
     {
         ArgumentNullException.ThrowIfNull(send);
+        ArgumentNullException.ThrowIfNull(call);
         byte[] content = await RunAsync(
-            () =>
+            async () =>
             {
-                byte[] written = write(MostTextBytes);
+                byte[] written = await ValueThreads.RunAsideAsync(() => write(MostTextBytes), call.Cancellation);
                 Interlocked.Add(ref _downloadBytes, written.Length);
-                return Task.FromResult(written);
+                return written;
             },
-            cancellation);
+            call);
         try
         {
             await send(content);
@@ -51,20 +54,7 @@ public sealed class FileConversions(MemoryBudget budget) : IDisposable
         }
     }
 
-    /// <summary>Runs a conversion when the earlier ones have ended.</summary>
-    public async Task<T> RunAsync<T>(Func<Task<T>> convert, CancellationToken cancellation)
-    {
-        ArgumentNullException.ThrowIfNull(convert);
-        await _turn.WaitAsync(cancellation);
-        try
-        {
-            return await convert();
-        }
-        finally
-        {
-            _turn.Release();
-        }
-    }
-
-    public void Dispose() => _turn.Dispose();
+    /// <summary>Runs a conversion when it is the caller's turn. Its long steps belong in <see cref="ValueThreads.RunAsideAsync"/>.</summary>
+    /// <exception cref="Shared.Errors.EtcdException">The call has waited too long.</exception>
+    public Task<T> RunAsync<T>(Func<Task<T>> convert, CallContext call) => ValueAdmission.HoldAsync(_gate, convert, call);
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -11,6 +12,9 @@ internal static partial class SecretLines
 
     /// <summary>The longest chain of references that is followed.</summary>
     private const int MaxRounds = 4;
+
+    /// <summary>A match with its groups.</summary>
+    private const int StepsPerReference = 32;
 
     /// <summary>Returns the text with a placeholder for each run of such lines; null if no line is certainly harmless.</summary>
     public static string? Hide(ReadOnlySpan<byte> key, string text)
@@ -44,12 +48,32 @@ internal static partial class SecretLines
         return null;
     }
 
-    private static IEnumerable<string> ReferencesIn(string line) => Reference().Matches(line)
-        .Select(static reference => reference.Groups["name"].Value)
-        .Where(static name => !Secrets.IsMentionedIn(name))
-        .Select(static name => name[(name.LastIndexOf('.') + 1)..]);
+    private static IEnumerable<string> ReferencesIn(string line)
+    {
+        for (Match reference = Reference().Match(line); reference.Success; reference = reference.NextMatch())
+        {
+            ValueBudget.Step(StepsPerReference);
+            string name = reference.Groups["name"].Value;
+            if (!Secrets.IsMentionedIn(name))
+            {
+                yield return name[(name.LastIndexOf('.') + 1)..];
+            }
+        }
+    }
 
-    private static bool HasName(string text, HashSet<string> names) => Name().Matches(text).Any(name => names.Contains(name.Value));
+    private static bool HasName(string text, HashSet<string> names)
+    {
+        HashSet<string>.AlternateLookup<ReadOnlySpan<char>> lookup = names.GetAlternateLookup<ReadOnlySpan<char>>();
+        foreach (ValueMatch name in Name().EnumerateMatches(text))
+        {
+            if (lookup.Contains(text.AsSpan(name.Index, name.Length)))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private static string Join(ReadOnlySpan<byte> key, string[] lines, bool[] hidden, bool keepsNames)
     {

@@ -22,6 +22,12 @@ internal static partial class Secrets
     /// <summary>More than the longest hint.</summary>
     private const int HintOverlapBytes = 64;
 
+    /// <summary>At each hint, the patterns look at some hundred characters around it.</summary>
+    private const int StepsPerHint = 256;
+
+    /// <summary>The name of a longer key is checked within a budget.</summary>
+    private const int FreeKeyBytes = 1024;
+
     // Words of a name are separated by other characters than letters, or by camel case.
     private const string WordStart = "((?<![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
     private const string WordEnd = "((?![a-z])|(?-i:(?<=[a-z])(?=[A-Z])))";
@@ -118,12 +124,17 @@ internal static partial class Secrets
             return new KubernetesEnvelope(version, kind, "", "", default).ToBytes();
         }
 
-        bool isSecret = isWhole ? Hide(key, start) is not null : HasSecretName(key) || HasSecretContent(start, isCut: true);
+        bool isSecret = isWhole ? Hide(key, start) is not null : HasSecretName(key)
+            || Interpretation.Run(start, static start => HasSecretContent(start, isCut: true), static (_, _) => true);
         return isSecret ? Whole(key, start) : start;
     }
 
     /// <summary>Whether a text contains a secret by the rule for whole values.</summary>
-    public static bool HasContent(string text) => SecretContent().IsMatch(text);
+    public static bool HasContent(string text)
+    {
+        ChargeHints(text);
+        return SecretContent().IsMatch(text);
+    }
 
     /// <summary>Whether a part of a text contains a secret, or has a word that could name one.</summary>
     public static bool IsMentionedIn(string text)
@@ -155,13 +166,44 @@ internal static partial class Secrets
     public static bool IsDoubtfulName(string name) => DoubtfulName().IsMatch(name);
 
     /// <summary>Whether a text has a random word or a login in a URL. It counts only in a text that has other secrets.</summary>
-    public static bool IsDoubtful(string text) =>
-        LoginOfAddress().IsMatch(text)
-        || LongRun().Matches(text).Any(static run => run.Value.Count(char.IsAsciiDigit) > 1 && run.Value.Any(char.IsAsciiLetter));
+    public static bool IsDoubtful(string text)
+    {
+        foreach (ValueMatch match in LongRun().EnumerateMatches(text))
+        {
+            ReadOnlySpan<char> run = text.AsSpan(match.Index, match.Length);
+            if (run.IndexOfAnyInRange('0', '9') != run.LastIndexOfAnyInRange('0', '9') && run.ContainsAnyExceptInRange('0', '9'))
+            {
+                return true;
+            }
+        }
+
+        return LoginOfAddress().IsMatch(text);
+    }
+
+    /// <summary>Charges the patterns before they run, because they cannot be interrupted. The caller has charged the text's length.</summary>
+    private static void ChargeHints(ReadOnlySpan<char> text)
+    {
+        for (int at = text.IndexOfAny(Hints); at >= 0; at = text.IndexOfAny(Hints))
+        {
+            ValueBudget.Step(StepsPerHint);
+            text = text[(at + 1)..];
+        }
+    }
 
     private static byte[] Whole(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Encoding.UTF8.GetBytes(HiddenValue.For(key, value));
 
-    private static bool HasSecretName(ReadOnlySpan<byte> key)
+    private static bool HasSecretName(ReadOnlySpan<byte> key) => key.Length <= FreeKeyBytes
+        ? HasSecretPart(key)
+        : Interpretation.Run(
+            key.ToArray(),
+            static key =>
+            {
+                ValueBudget.Step(key.Length);
+                return HasSecretPart(key);
+            },
+            static (_, _) => true);
+
+    private static bool HasSecretPart(ReadOnlySpan<byte> key)
     {
         ReadOnlySpan<char> path = Encoding.UTF8.GetString(key);
         foreach (Range part in path.SplitAny('/', ':'))
@@ -198,6 +240,7 @@ internal static partial class Secrets
 
     private static bool HasSecretContent(ReadOnlySpan<byte> value, bool isCut)
     {
+        ValueBudget.Step(value.Length);
         string text = Encoding.UTF8.GetString(value);
         if (IsUtf16(value))
         {
@@ -206,7 +249,7 @@ internal static partial class Secrets
 
         // Binary formats, such as CBOR and MessagePack, have no sign between a name and its value. A cut can split a character.
         bool isBinary = !KeyText.IsText(isCut ? value[..(value.LastIndexOfAnyInRange((byte)0, (byte)0x7f) + 1)] : value);
-        return SecretContent().IsMatch(text) || (isCut && CutSecret().IsMatch(text)) || (isBinary && LongWord().IsMatch(text));
+        return HasContent(text) || (isCut && CutSecret().IsMatch(text)) || (isBinary && LongWord().IsMatch(text));
     }
 
     // With a byte order mark, or with ASCII at the start.
@@ -243,7 +286,6 @@ internal static partial class Secrets
         using JsonDocument? document = value.AsSpan().TrimStart(" \t\r\n"u8) is [(byte)'{' or (byte)'[', ..] ? ValueTrees.Document(value) : null;
         if (document is not { RootElement: var root })
         {
-            ValueBudget.Step(value.Length);
             return HasSecretContent(value, isCut: false) ? HideLines(key, value) : null;
         }
 

@@ -16,6 +16,9 @@ internal static class SyntaxBreak
         return Interpretation.Run(() => Find(before, after, format), _ => format);
     }
 
+    /// <summary>Whether a text that <see cref="Of"/> counts as broken was only not checked.</summary>
+    public static bool IsUnchecked(string after, ValueFormat format) => DraftCheck.Of(after.TrimStart('\uFEFF'), format) is { IsUnchecked: true };
+
     private static ValueFormat? Find(string before, string after, ValueFormat format)
     {
         bool IsValid(string text, bool isLenient) => DraftCheck.Of(text.TrimStart('\uFEFF'), format, isLenient) is null;

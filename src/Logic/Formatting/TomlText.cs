@@ -45,12 +45,12 @@ internal static partial class TomlText
     public static bool StartsWithTable(ReadOnlySpan<byte> value) =>
         value.IndexOf((byte)'\n') is > 0 and <= MaxBytes and var end && TableHeader().IsMatch(Encoding.UTF8.GetString(value[..end]).TrimEnd());
 
-    /// <summary>Returns the first syntax error; null for valid TOML, and for a text that is too long to check.</summary>
+    /// <summary>Returns the first syntax error; null for valid TOML.</summary>
     public static TextProblem? Check(string text)
     {
         if (text.Length > 2 * MaxBytes)
         {
-            return null;
+            return TextProblem.TooLong;
         }
 
         try

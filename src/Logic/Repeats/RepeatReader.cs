@@ -25,15 +25,18 @@ public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService brows
         try
         {
             // On the thread pool, because the caller may be the circuit of a page.
-            return await Task.Run(
-                () => Interpretation.ReadAndRunAsync(
-                    () => ReadVersionsAsync(key, context), static values => values.Count == 0 ? null : Repeat.Of(values), context.Cancellation),
-                context.Cancellation);
+            return await Task.Run(() => ValueAdmission.ReadAsync(() => CompareVersionsAsync(key, context), context), context.Cancellation);
         }
         catch (EtcdException error) when (error.Error.Code is StatusCode.OutOfRange or StatusCode.PermissionDenied)
         {
             return null;
         }
+    }
+
+    private async Task<Repeat?> CompareVersionsAsync(ReadOnlyMemory<byte> key, CallContext context)
+    {
+        List<ReadOnlyMemory<byte>> values = await ReadVersionsAsync(key, context);
+        return values.Count == 0 ? null : await ValueAdmission.RunAsync(() => Repeat.Of(values), context);
     }
 
     /// <summary>Returns the newest values with no deletion between them, newest first.</summary>
@@ -50,6 +53,7 @@ public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService brows
                 break;
             }
 
+            ValueAdmission.Expect(bytes);
             var request = new RangeRequest
             {
                 Key = ByteString.CopyFrom(key.Span),

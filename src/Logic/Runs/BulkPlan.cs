@@ -53,6 +53,9 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
     /// <summary>The format of the current value, if the new value is not valid in it; otherwise null.</summary>
     public ValueFormat? Breaks { get; init; }
 
+    /// <summary>The new value only counts as invalid, because it is too long to check.</summary>
+    public bool IsUnchecked { get; init; }
+
     /// <summary>The different changes that a replacement makes in the value, without secrets; empty for other plans.</summary>
     public IReadOnlyList<WordChange> Words { get; init; } = [];
 

@@ -26,6 +26,9 @@ internal sealed record KeyRules(WriteRights Rights, Func<byte[], bool> IsMasked)
     /// <summary>The most keys of one plan, which depends on the memory.</summary>
     public int MostKeys { get; init; } = LeastMostKeys;
 
+    /// <inheritdoc cref="RunLimits.WrittenBytes"/>
+    public long MostWrittenBytes { get; init; } = long.MaxValue;
+
     public bool MayDelete(byte[] key) => Rights.Allows(key);
 
     public bool MayPut(byte[] key) => Rights.Allows(key) && !IsMasked(key);

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -21,7 +22,7 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     public async Task<ExportedFile> ExportAsync(byte[] folder, KeyFileFormat format, bool isRelative, long revision, CallContext call)
     {
         KeyExport export = await KeyExport.ReadAsync(keys, new KeyScope(folder, [], revision, [(folder, true)]), conversions.MostBytes, call);
-        byte[] content = export.Write(format, isRelative, conversions.MostTextBytes);
+        byte[] content = await ValueThreads.RunAsideAsync(() => export.Write(format, isRelative, conversions.MostTextBytes), call.Cancellation);
         return new ExportedFile(KeyFiles.NameOf(format, folder), content, export.Values.Count, export.Revision);
     }
 
@@ -31,7 +32,7 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     public async Task<FolderImport> PlanImportAsync(string fileName, byte[] content, byte[] folder, ImportOptions options, CallContext call)
     {
         ArgumentNullException.ThrowIfNull(options);
-        KeyFile file = KeyFiles.Read(fileName, content, conversions.MostBytes);
+        KeyFile file = await ValueThreads.RunAsideAsync(() => KeyFiles.Read(fileName, content, conversions.MostBytes), call.Cancellation);
         if (file.Guess is { } word)
         {
             // The page asks its user to check this guess.

@@ -14,7 +14,7 @@ namespace WebEtcd.Logic.Runs;
 
 /// <param name="Names">The keys that may have a match, in key order.</param>
 /// <param name="Revision">0 if nothing was searched, because the scope has only single keys.</param>
-internal sealed record ReplaceSearch(ReplaceAction Action, TextReplacer Replacer, IReadOnlyList<byte[]> Names, long Revision)
+internal sealed record ReplaceSearch(ReplaceAction Action, IReadOnlyList<byte[]> Names, long Revision)
 {
     /// <summary>The number of keys in the scope that the user may read.</summary>
     public long SearchedKeys { get; init; }
@@ -39,13 +39,6 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
     /// <exception cref="EtcdException">The pattern is invalid or too slow, too many values match, or a folder is not readable.</exception>
     public async Task<ReplaceSearch> FindAsync(ReplaceAction action, CallContext call)
     {
-        // The caller may be the circuit of a page, which must stay responsive.
-        TextReplacer replacer = await Task.Run(
-            () => new TextReplacer(action.Find, action.Replacement, action.IsPattern, action.MatchesCase, TimeLimit)
-            {
-                MatchesWholeWords = action.WholeWords,
-            },
-            call.Cancellation);
         KeyScope scope = RunIntents.ScopeOf(action.Scope);
         List<byte[]> names = [.. scope.Parts.Where(part => !part.IsPrefix).Select(part => part.Name)];
         long revision = 0;
@@ -80,19 +73,26 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
 
         names.RemoveAll(name => rules.IsMasked(name) || name.AsSpan().IndexOf(scope.Contains) < 0);
         names.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        return new ReplaceSearch(action, replacer, names, revision) { SearchedKeys = searchedKeys, IsPartial = isPartial };
+        return new ReplaceSearch(action, names, revision) { SearchedKeys = searchedKeys, IsPartial = isPartial };
     }
 
     /// <param name="mostBytes">Limits the size of all new values.</param>
-    /// <exception cref="EtcdException">The pattern is too slow, the keys cannot be read, or the new values are too large.</exception>
+    /// <exception cref="EtcdException">The replacement is invalid or too slow, the keys cannot be read, or the new values are too large.</exception>
     public async Task<ReplacePlan> PlanAsync(ReplaceSearch search, int mostBytes, CallContext call)
     {
+        ReplaceAction wanted = search.Action;
+        TextReplacer replacer = await ValueThreads.RunAsideAsync(
+            () => new TextReplacer(wanted.Find, wanted.Replacement, wanted.IsPattern, wanted.MatchesCase, TimeLimit)
+            {
+                MatchesWholeWords = wanted.WholeWords,
+            },
+            call.Cancellation);
         KeyReader reader = new(keys, search.Revision);
         List<PlannedKey> planned = [];
         List<byte[]> binary = [];
         HashSet<WordChange> known = [];
         int bytesLeft = mostBytes;
-        async Task PlanKeysAsync(IEnumerable<KeyValue> pairs)
+        int PlanKeys(IEnumerable<KeyValue> pairs)
         {
             foreach (KeyValue kv in pairs)
             {
@@ -100,18 +100,40 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
                 {
                     binary.Add(kv.Key.ToByteArray());
                 }
-                else if (await PlanKeyAsync(kv, search.Replacer, known, bytesLeft, mostBytes, call.Cancellation) is { } key)
+                else if (PlanKey(kv, replacer, known, bytesLeft, mostBytes, call.Cancellation) is { } key)
                 {
                     planned.Add(key);
                     bytesLeft -= key.Key.Length + key.ValueBytes;
                 }
             }
+
+            return planned.Count;
+        }
+
+        async Task PlanChunkAsync(byte[][] names)
+        {
+            List<KeyValue?> pairs;
+            try
+            {
+                pairs = await reader.ReadAsync(names, static kv => kv, call);
+            }
+            catch (EtcdException error) when (error.Error.Code == StatusCode.ResourceExhausted && names.Length > 1)
+            {
+                // The values do not fit into one response.
+                foreach (byte[] name in names)
+                {
+                    await PlanChunkAsync([name]);
+                }
+
+                return;
+            }
+
+            await ValueThreads.RunAsideAsync(() => PlanKeys(pairs.OfType<KeyValue>()), call.Cancellation);
         }
 
         foreach (byte[][] chunk in search.Names.Chunk(KeysPerRead))
         {
-            List<KeyValue?> pairs = await reader.ReadAsync(chunk, static kv => kv, call);
-            await Task.Run(() => PlanKeysAsync(pairs.OfType<KeyValue>()), call.Cancellation);
+            await PlanChunkAsync(chunk);
         }
 
         RunAction action = search.Action.WholeWords ? new() { ReplaceWords = search.Action } : new() { Replace = search.Action };
@@ -120,16 +142,26 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
     }
 
     /// <summary>Returns null for a value that stays as it is.</summary>
-    private async ValueTask<PlannedKey?> PlanKeyAsync(
+    private PlannedKey? PlanKey(
         KeyValue kv, TextReplacer replacer, HashSet<WordChange> known, int bytesLeft, int mostBytes, CancellationToken cancellation)
     {
         byte[] key = kv.Key.ToByteArray();
         string before = kv.Value.ToStringUtf8();
         WordChanges words = new(before);
-        string? after = replacer.Replace(before, Math.Max(bytesLeft, before.Length), words, cancellation);
+        long fittingBytes = rules.MostWrittenBytes - key.Length;
+        string? after = replacer.Replace(before, (int)Math.Max(Math.Min(bytesLeft, fittingBytes), before.Length), words, cancellation);
         if (after == before)
         {
             return null;
+        }
+
+        if (after is null ? fittingBytes <= bytesLeft : Encoding.UTF8.GetByteCount(after) > fittingBytes)
+        {
+            throw new EtcdException(EtcdErrors.RequestTooLarge with
+            {
+                Detail = $"{KeyText.Format(key)} would be larger than the {rules.MostWrittenBytes} bytes that this server takes "
+                    + "(--max-request-bytes). Nothing was written.",
+            });
         }
 
         if (after is null || key.Length + Encoding.UTF8.GetByteCount(after) > bytesLeft)
@@ -138,12 +170,13 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         }
 
         ByteString value = UnsafeByteOperations.UnsafeWrap(BytesOf(after, key));
-        (ByteString? shownBefore, ByteString? shownAfter) =
-            await Interpretation.RunAsync(() => HiddenPair.Of(key, kv.Value, value, isReplacement: true), cancellation);
+        (ByteString? shownBefore, ByteString? shownAfter) = HiddenPair.Of(key, kv.Value, value, isReplacement: true);
+        ValueFormat? breaks = SyntaxBreak.Of(before, after);
         return new PlannedKey(key, rules.MayPut(key) ? PlannedChange.Changed : PlannedChange.Forbidden, kv.ModRevision, value.Length)
         {
             Value = value,
-            Breaks = await Interpretation.RunAsync(() => SyntaxBreak.Of(before, after), cancellation),
+            Breaks = breaks,
+            IsUnchecked = breaks is { } format && SyntaxBreak.IsUnchecked(after, format),
             Words = words.Take(TextIfHidden(kv.Value, shownBefore!), TextIfHidden(value, shownAfter!), known),
         };
     }

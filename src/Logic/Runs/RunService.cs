@@ -41,11 +41,18 @@ internal sealed class RunService(
     /// <summary>The most keys of one plan.</summary>
     public int MostKeys => (int)Math.Clamp(budget.Largest(Ceilings.Plans) / BytesPerKey, KeyRules.LeastMostKeys, 100_000);
 
+    /// <inheritdoc cref="RunLimits.WrittenBytes"/>
+    public long MostWrittenBytes => log.Limits.WrittenBytes;
+
     /// <summary>Says in how many steps the plan would be written now, and why.</summary>
     public StepForecast Forecast(BulkPlan plan) => RunSteps.Forecast(plan, log.Limits);
 
     /// <summary>The rules for a caller of the REST API, which masks nothing.</summary>
-    public async Task<KeyRules> RulesAsync(CallContext call) => new(await WriteRights.OfAsync(access, call), static _ => false) { MostKeys = MostKeys };
+    public async Task<KeyRules> RulesAsync(CallContext call) => new(await WriteRights.OfAsync(access, call), static _ => false)
+    {
+        MostKeys = MostKeys,
+        MostWrittenBytes = MostWrittenBytes,
+    };
 
     /// <summary>Lists the runs of the caller that have begun and not ended; for root, those of all users.</summary>
     public async Task<IReadOnlyList<UnfinishedRun>> ListAsync(CallContext call) => Describe(await log.ListAsync(call));

@@ -59,7 +59,12 @@ internal sealed class ValueBudget : IDisposable
         {
             budget.Check();
         }
+
+        ValueThreads.Count(count, budget._steps);
     }
+
+    /// <summary>Moves long work off the thread pool. It sets no limit, so it suits work whose result must be exact.</summary>
+    public static void Work(long steps) => ValueThreads.Count(steps, steps);
 
     public static void RequireDepth(int levels, int maxLevels = MaxDepth) => Require(levels <= maxLevels, PlainReason.TooDeep);
 
@@ -84,7 +89,7 @@ internal sealed class ValueBudget : IDisposable
     {
         if (bytes > SmallBytes)
         {
-            LargeTreeTurn.Require();
+            ValueThreads.RequireTurn();
         }
     }
 
@@ -104,9 +109,11 @@ internal sealed class ValueBudget : IDisposable
     private void Check()
     {
         _nextCheck = _steps + StepsBetweenChecks;
-        LargeTreeTurn.ThrowIfCancelled();
+        ValueThreads.Cancellation.ThrowIfCancellationRequested();
         Require(_steps <= Math.Max(LeastSteps, _bytes * StepsPerByte), PlainReason.TooMuchWork);
-        Require(GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore <= _bytes * AllocationFactor, PlainReason.TooLarge);
+        long allocatedBytes = GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
+        Require(allocatedBytes <= _bytes * AllocationFactor, PlainReason.TooLarge);
+        Hold(allocatedBytes / AllocationFactor);
     }
 }
 

@@ -52,7 +52,7 @@ internal sealed class ConsoleHost : IAsyncDisposable
         builder.Services.AddDashboard(restrictions, label);
         addSubject(builder.Services);
         _app = builder.Build();
-        Interpretation.OnFailure = new ValueFailureLog(_app.Logger, TimeProvider.System).Report;
+        Interpretation.Connect(new ValueHost(Interpretation.Memory, new ValueFailureLog(_app.Logger, TimeProvider.System).Report));
         _app.Use(_gate.RunAsync);
         _app.UseRouting();
         _app.MapDashboard();

@@ -84,6 +84,7 @@ internal static class ApiHosting
         app.MapOperations();
         app.MapFallback("{**path}", LazyPipeline.Of(app, pipeline =>
         {
+            pipeline.Use(PageForms.AdmitAsync);
             if (usesAuthorization)
             {
                 pipeline.UseAuthorization();

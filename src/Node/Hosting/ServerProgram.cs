@@ -96,7 +96,6 @@ internal static partial class ServerProgram
         PoolThreads.Fit(memory.HeapBytes, ControlGroup.ReadMaxThreads());
         BufferPool.OfProcess.Limit(memory);
         Http2Buffers.Pool = BufferPool.OfProcess;
-        Interpretation.Memory = memory;
         var fatalExit = FatalExit.Install(process.Limit);
         signals.Quitting = () => fatalExit.OnQuit(StateReport.WriteWithoutNode);
         var guard = new HeapGuard(process, heap, fatalExit.OnMemoryFull);
@@ -134,7 +133,7 @@ internal static partial class ServerProgram
         try
         {
             WebApplication app = builder.Build();
-            Interpretation.OnFailure = new ValueFailureLog(app.Logger, TimeProvider.System).Report;
+            Interpretation.Connect(new ValueHost(memory, new ValueFailureLog(app.Logger, TimeProvider.System).Report));
             string configuration = EffectiveText.ForLog(options);
             LogConfiguration(app.Logger, configuration);
             foreach (string warning in warnings)

@@ -21,6 +21,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly HashSet<StallWatch> _watches = [];
+    private readonly AsyncLocal<bool> _isHeldByCaller = new();
     private long _watchCount;
     private long _checkedAt;
 
@@ -50,13 +51,18 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
     /// <summary>Takes the bytes when it is the caller's turn. Release them to <see cref="Share"/>.</summary>
     /// <exception cref="EtcdException">The wait has lasted <paramref name="maxWait"/>.</exception>
     public ValueTask TakeAsync(long bytes, TimeSpan maxWait, CancellationToken cancellation) =>
-        TryTake(bytes) ? ValueTask.CompletedTask : TakeAsync(bytes, waited => waited >= maxWait, cancellation);
+        !_isHeldByCaller.Value && TryTake(bytes) ? ValueTask.CompletedTask : TakeAsync(bytes, waited => waited >= maxWait, cancellation);
 
     /// <summary>Takes the bytes when it is the caller's turn. Release them to <see cref="Share"/>.</summary>
     /// <param name="givesUp">Asked several times a second, with the duration of the wait.</param>
     /// <exception cref="EtcdException">The caller has given up.</exception>
     public async ValueTask TakeAsync(long bytes, Func<TimeSpan, bool> givesUp, CancellationToken cancellation)
     {
+        if (_isHeldByCaller.Value)
+        {
+            throw WaitsForItself(share);
+        }
+
         if (TryTake(bytes))
         {
             return;
@@ -85,6 +91,16 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
 
         TakeRest(bytes - queued);
     }
+
+    /// <summary>Runs a call whose caller holds bytes of this share. It must not ask for more, even if the share has room by chance.</summary>
+    public async ValueTask<T> RunWhileHeldAsync<T>(Func<ValueTask<T>> call)
+    {
+        _isHeldByCaller.Value = true;
+        return await call();
+    }
+
+    /// <summary>Calls that wait for a share while they hold it can block each other for ever.</summary>
+    public static InvalidOperationException WaitsForItself(MemoryShare share) => new($"A call waits for the share '{share.Name}' while it holds it.");
 
     /// <summary>Counts a batch of a stream for as long as its client does not read it.</summary>
     /// <param name="end">

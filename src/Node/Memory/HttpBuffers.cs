@@ -96,6 +96,7 @@ internal static class HttpBuffers
             return response;
         }
 
+        RequireNothingHeld(http);
         long bytes = size * copies;
         ValueTask<T> admission = buffers.AdmitAsync(response, bytes, isRead ? call : null, cancellation);
 #pragma warning disable IDE0059 // The variable lives on during the wait.
@@ -111,6 +112,22 @@ internal static class HttpBuffers
         HttpContext http, Func<TRequest, CallContext, ValueTask<TResponse>> handler, TRequest request, CallContext context)
         where TResponse : class, IMessage => AdmitResponseAsync(
         http, () => handler(request, context), static response => response.CalculateSize(), context.Cancellation, WholeResponses.IsRead(request));
+
+    /// <summary>Whether the share for responses counts the response of this request.</summary>
+    public static bool IsHeld(HttpContext http) => http.Features.Get<HeldBytes>() is not null;
+
+    /// <summary>Waits for the memory of a response that exists already, and holds it. Something else must limit how many wait like this.</summary>
+    /// <exception cref="EtcdException">There was no memory in time.</exception>
+    public static async ValueTask HoldAsync(HttpContext http, long bytes, CancellationToken cancellation)
+    {
+        ClientBuffers buffers = MemoryOf(http).Responses;
+        if (bytes > Math.Max(buffers.UncountedBytes, MaxUncountedBytes))
+        {
+            RequireNothingHeld(http);
+            await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
+            Hold(http, bytes);
+        }
+    }
 
     /// <summary>Releases taken bytes of the share for responses when the request ends. From now on, its client can stall.</summary>
     public static void Hold(HttpContext http, long bytes)
@@ -133,6 +150,14 @@ internal static class HttpBuffers
 
     /// <summary>The size of a response by which its text is counted: many small events need more than their keys and values.</summary>
     public static long SizeOf(WatchResponse response) => response.PayloadBytes + ((long)response.Events.Count * EventTextBytes);
+
+    private static void RequireNothingHeld(HttpContext http)
+    {
+        if (IsHeld(http))
+        {
+            throw ClientBuffers.WaitsForItself(MemoryOf(http).Responses.Share);
+        }
+    }
 
     private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, ReadResult read, long bytes, string peer, CancellationToken cancellation)
     {

@@ -40,7 +40,7 @@ internal static class WholeResponses
         await buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
         try
         {
-            return await read();
+            return await buffers.RunWhileHeldAsync(read);
         }
         catch
         {

@@ -29,7 +29,10 @@ internal sealed class RunLog(
     };
 
     public static RunLimits LimitsOf(long maxRequestBytes, long heapBytes) => new(
-        Math.Min(maxRequestBytes, Ceilings.Step.Of(heapBytes)), (int)Math.Min(int.MaxValue, Ceilings.Plans.Of(heapBytes) / BytesPerKey));
+        Math.Min(maxRequestBytes, Ceilings.Step.Of(heapBytes)), (int)Math.Min(int.MaxValue, Ceilings.Plans.Of(heapBytes) / BytesPerKey))
+    {
+        WrittenBytes = maxRequestBytes,
+    };
 
     public TimeSpan AdmitStep(IEnumerable<byte[]> puts, bool isOverdue) => folders.AdmitStep(puts, isOverdue);
 

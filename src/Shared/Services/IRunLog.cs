@@ -28,6 +28,9 @@ public sealed record RunLimits(long RequestBytes, int RequestKeys)
     /// <summary>Another cluster has limits of its own. A key takes one of the 128 operations that etcd allows, and up to four more inside it.</summary>
     public static readonly RunLimits OtherCluster = new(512 * 1024, 32) { IsOtherCluster = true };
 
+    /// <summary>The largest name and value of one key together. It is not known for another cluster.</summary>
+    public long WrittenBytes { get; init; } = long.MaxValue;
+
     /// <summary>The writes go to another cluster, which records neither marks nor unfinished runs.</summary>
     public bool IsOtherCluster { get; private init; }
 

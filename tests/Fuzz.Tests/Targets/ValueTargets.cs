@@ -5,7 +5,7 @@ using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Logic.Repeats;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Tests.Values;
 using WebEtcd.Shared.Memory;
 using static WebEtcd.Testing.Fakes.StoredObject;
 
@@ -69,9 +69,13 @@ internal static class ValueTargets
 
     private static void Interpret<T>(Func<T> call)
     {
-        using IDisposable noFallback = Interpretation.WithoutFallback();
-        using IDisposable smallNode = Interpretation.WithMemoryLimit(Ceilings.MinLimitBytes);
-        Allocation.Limit(() => call());
+        using IDisposable noFallback = ValueHosts.WithoutFallback();
+        using IDisposable smallNode = ValueHosts.WithMemoryLimit(Ceilings.MinLimitBytes);
+        ValueHosts.RunAsRequest(() =>
+        {
+            Allocation.Limit(() => call());
+            return true;
+        });
     }
 
     private static IEnumerable<byte[]> Documents() => Target.Texts(

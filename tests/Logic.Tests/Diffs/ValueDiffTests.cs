@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Tests.Values;
 using WebEtcd.Testing.Fakes;
 using static WebEtcd.Testing.Fakes.StoredObject;
 
@@ -32,14 +32,16 @@ public sealed class ValueDiffTests
     [InlineData("[[[[[[[[", ",", "]]]]]]]]")]
     public void Very_many_short_lines_or_entries_need_memory_in_proportion_to_their_bytes(string start, string separator, string end)
     {
-        using IDisposable onThisThread = Interpretation.WithoutFallback();
+        using IDisposable strict = ValueHosts.WithoutFallback();
         ByteString Value(int digit) => ByteString.CopyFromUtf8(start + string.Join(separator, Enumerable.Repeat(digit, 700_000)) + end);
         (ByteString before, ByteString after) = (Value(1), Value(2));
 
-        long allocated = GC.GetAllocatedBytesForCurrentThread();
-        DiffBrief brief = DiffBrief.Of(before, after)!;
-        IReadOnlyList<DiffLine> lines = ValueDiff.Of(before, after).Lines;
-        long perByte = (GC.GetAllocatedBytesForCurrentThread() - allocated) / (2 * (before.Length + after.Length));
+        (DiffBrief? brief, IReadOnlyList<DiffLine> lines, long allocated) = ValueHosts.RunAsRequest(() =>
+        {
+            long start = GC.GetAllocatedBytesForCurrentThread();
+            return (DiffBrief.Of(before, after), ValueDiff.Of(before, after).Lines, GC.GetAllocatedBytesForCurrentThread() - start);
+        });
+        long perByte = allocated / (2 * (before.Length + after.Length));
 
         Assert.Equal(new DiffBrief("1", "2", HasMore: true), brief);
         Assert.Contains(lines, line => line.Kind == DiffKind.Added && line.Text.StartsWith('2'));

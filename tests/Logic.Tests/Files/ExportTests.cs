@@ -3,6 +3,7 @@ using System.Text;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Logic.Tests.Files;
 
@@ -197,7 +198,7 @@ public sealed class ExportTests
     public void Text_gets_the_memory_for_large_work_or_a_quarter_of_the_free_heap()
     {
         MemoryBudget budget = new(192 * MiB);
-        using FileConversions conversions = new(budget);
+        FileConversions conversions = new(budget);
         Assert.Equal(budget.WorkBytes, conversions.MostTextBytes);
 
         budget.Responses.Take(budget.Responses.LimitBytes + MiB);
@@ -215,7 +216,7 @@ public sealed class ExportTests
     [Fact]
     public async Task A_download_counts_until_it_ends_even_with_an_error()
     {
-        using FileConversions conversions = new(new MemoryBudget(192 * MiB));
+        FileConversions conversions = new(new MemoryBudget(192 * MiB));
         long before = conversions.MostTextBytes;
         (long given, long during) = (0, 0);
         await Assert.ThrowsAsync<IOException>(() => conversions.DownloadAsync(
@@ -229,7 +230,7 @@ public sealed class ExportTests
                 during = conversions.MostTextBytes;
                 throw new IOException();
             },
-            TestContext.Current.CancellationToken));
+            CallContext.None));
         Assert.Equal((before, before - 1000, before), (given, during, conversions.MostTextBytes));
     }
 

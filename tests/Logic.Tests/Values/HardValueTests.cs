@@ -20,8 +20,8 @@ public sealed class HardValueTests : IDisposable
 
     private static readonly byte[] Key = "app/value"u8.ToArray();
 
-    private readonly IDisposable _limit = Interpretation.WithMemoryLimit(Ceilings.MinLimitBytes);
-    private readonly IDisposable _strict = Interpretation.WithoutFallback();
+    private readonly IDisposable _limit = ValueHosts.WithMemoryLimit(Ceilings.MinLimitBytes);
+    private readonly IDisposable _strict = ValueHosts.WithoutFallback();
 
     public static TheoryData<string> Ordinary => [.. HardValues.Ordinary.Keys];
 
@@ -145,7 +145,7 @@ public sealed class HardValueTests : IDisposable
     {
         byte[] value = HardValues.Secrets["large"](1);
         Assert.Null(KubernetesYaml.Of(value));
-        using IDisposable larger = Interpretation.WithMemoryLimit(4 * Ceilings.MinLimitBytes);
+        using IDisposable larger = ValueHosts.WithMemoryLimit(4 * Ceilings.MinLimitBytes);
         Assert.NotNull(KubernetesYaml.Of(value));
     }
 
@@ -177,11 +177,11 @@ public sealed class HardValueTests : IDisposable
         Assert.False(shown.Contains(HardValues.SecretInBase64, StringComparison.Ordinal));
     }
 
-    private static T Bounded<T>(Func<T> work)
+    private static T Bounded<T>(Func<T> work) => ValueHosts.RunAsRequest(() =>
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
         T result = work();
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, MaxAllocatedBytes);
         return result;
-    }
+    });
 }

@@ -3,6 +3,7 @@ using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
 using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Services;
 using WebEtcd.Testing.Fakes;
 
 namespace WebEtcd.Logic.Tests.Values;
@@ -12,7 +13,7 @@ public sealed class InterpretationTests : IDisposable
 {
     private const long MiB = 1 << 20;
 
-    private readonly IDisposable _limit = Interpretation.WithMemoryLimit(Ceilings.MinLimitBytes);
+    private readonly IDisposable _limit = ValueHosts.WithMemoryLimit(Ceilings.MinLimitBytes);
 
     public void Dispose() => _limit.Dispose();
 
@@ -58,13 +59,12 @@ public sealed class InterpretationTests : IDisposable
     {
         Exception[] errors = [new FormatException(), new OperationCanceledException(), new InsufficientMemoryException()];
         List<Exception> reported = [];
-        Interpretation.OnFailure = reported.Add;
+        using IDisposable reporting = Interpretation.Use(host => host with { OnFailure = reported.Add });
         Assert.All(errors, error => Assert.Equal(PlainReason.Failed, ReasonOf(() => throw error)));
         Assert.Equal(PlainReason.TooDeep, ReasonOf(() => ValueBudget.RequireDepth(101)));
-        Interpretation.OnFailure = null;
         Assert.Equal(errors, reported);
 
-        using IDisposable strict = Interpretation.WithoutFallback();
+        using IDisposable strict = ValueHosts.WithoutFallback();
         Assert.Throws<FormatException>(() => ReasonOf(() => throw errors[0]));
     }
 
@@ -74,7 +74,7 @@ public sealed class InterpretationTests : IDisposable
         using CancellationTokenSource caller = new();
         await caller.CancelAsync();
         await Assert.ThrowsAsync<OperationCanceledException>(async () =>
-            await Interpretation.RunAsync(() => ReasonOf(() => ValueBudget.Step(5000)), caller.Token));
+            await ValueAdmission.RunAsync(() => ReasonOf(() => ValueBudget.Step(5000)), CallContext.None.WithCancellation(caller.Token)));
     }
 
     [Theory]
@@ -134,7 +134,7 @@ public sealed class InterpretationTests : IDisposable
     {
         foreach (string field in (string[])[$"\"{text}\":1", $"\"spec\":\"{text}\"", $"\"apiVersion\":\"{text}\""])
         {
-            using IDisposable strict = Interpretation.WithoutFallback();
+            using IDisposable strict = ValueHosts.WithoutFallback();
             byte[] value = Encoding.UTF8.GetBytes($$"""{ {{field}},"kind":"A","metadata":{"uid":"1","apiVersion":1} }""");
             Assert.True(KubernetesYaml.IsObject(value));
             Assert.Equal(isWhole, KubernetesYaml.Of(value) is not null);
@@ -161,7 +161,7 @@ public sealed class InterpretationTests : IDisposable
     [Fact]
     public void A_map_entry_of_the_wrong_type_damages_its_object()
     {
-        using IDisposable strict = Interpretation.WithoutFallback();
+        using IDisposable strict = ValueHosts.WithoutFallback();
         byte[] WithEntry(byte[] value) => StoredObject.Of("v1", "Secret", StoredObject.Message(2, StoredObject.Text(1, "a"), value));
         Assert.NotNull(KubernetesYaml.Of(WithEntry(StoredObject.Text(2, "b"))));
         Assert.Null(KubernetesYaml.Of(WithEntry(StoredObject.Number(2, 0))));
@@ -170,7 +170,7 @@ public sealed class InterpretationTests : IDisposable
     [Fact]
     public void A_toml_text_that_ends_within_an_escape_is_an_error()
     {
-        using IDisposable strict = Interpretation.WithoutFallback();
+        using IDisposable strict = ValueHosts.WithoutFallback();
         Assert.Equal(2, DraftCheck.Of("a = 1\ndir = \"C:\\", ValueFormat.Toml)!.Line);
         Assert.Equal(ValueFormat.Toml, SyntaxBreak.Of("a = 1\ndir = \"C:\"", "a = 1\ndir = \"C:\\"));
     }
@@ -180,6 +180,45 @@ public sealed class InterpretationTests : IDisposable
     {
         Assert.Equal("The syntax could not be checked.", DraftCheck.Of(null!, ValueFormat.Json)!.Message);
         Assert.Equal(ValueFormat.Json, SyntaxBreak.Of("{}", null!));
+    }
+
+    [Theory]
+    [InlineData(ValueFormat.Xml, "<a>", "</a>", 512 * 1024)]
+    [InlineData(ValueFormat.Toml, "b = 1\na = '", "'", 128 * 1024)]
+    public void A_text_beyond_the_limit_of_its_check_is_not_checked_and_never_valid(ValueFormat format, string start, string end, int limit)
+    {
+        string TextOf(int length) => start + new string('x', length - start.Length - end.Length) + end;
+        Assert.Null(DraftCheck.Of(TextOf(limit), format));
+        Assert.Equal(TextProblem.TooLong, DraftCheck.Of(TextOf(limit + 1), format));
+        Assert.Equal(format, SyntaxBreak.Of(TextOf(100), TextOf(limit + 1)));
+        Assert.True(SyntaxBreak.IsUnchecked(TextOf(limit + 1), format));
+        Assert.False(SyntaxBreak.IsUnchecked(start, format));
+    }
+
+    [Fact]
+    public void Long_json_is_checked_exactly()
+    {
+        string text = $"[{HardValues.Repeat("1,", 3_000_000)}1";
+        Assert.Null(DraftCheck.Of(text + "]", ValueFormat.Json));
+        Assert.False(DraftCheck.Of(text, ValueFormat.Json)!.IsUnchecked);
+    }
+
+    [Theory]
+    [InlineData(1000, false)]
+    [InlineData(11_000, true)]
+    public void Text_that_is_costly_for_the_patterns_is_charged_for_it(int lines, bool isHidden)
+    {
+        byte[] value = Encoding.UTF8.GetBytes(HardValues.Repeat("\n[" + HardValues.Repeat("Pw", 60), lines));
+        Assert.Equal(isHidden, Secrets.Hide("a"u8, value) is not null);
+    }
+
+    [Fact]
+    public void The_references_of_a_secret_line_are_not_kept()
+    {
+        byte[] value = Encoding.UTF8.GetBytes($"port: 1\npassword: {HardValues.Repeat("$a", 65_000)}\na: hunter2\n");
+        string shown = Encoding.UTF8.GetString(Secrets.Hide("a"u8, value)!);
+        Assert.StartsWith("port: 1\n", shown);
+        Assert.DoesNotContain("hunter2", shown);
     }
 
     [Fact]

@@ -325,6 +325,17 @@ public sealed class UnaryCallTests
         Assert.Equal(StatusCode.InvalidArgument, reply.Code);
     }
 
+    [Theory]
+    [InlineData(31_000, false)]
+    [InlineData(40_000, true)]
+    public async Task Metadata_that_is_too_large_gets_a_status_that_says_so(int bytes, bool isRefused)
+    {
+        await using ClientPortServer server = await ClientPortServer.StartAsync();
+        using var client = new GrpcTestClient(server.Address);
+        GrpcReply reply = await client.CallAsync(Range, GrpcTestClient.Frame([0xff]), ("note", new string('a', bytes)));
+        Assert.Equal(isRefused, reply.Outcome.Contains("ResourceExhausted: grpc: the metadata is larger than 32768", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task A_compressed_request_is_read_and_answered_in_kind_only_when_accepted()
     {

@@ -47,6 +47,25 @@ public sealed class ClientBuffersTests
     }
 
     [Fact]
+    public async Task A_repeated_read_must_not_ask_for_the_share_that_it_holds()
+    {
+        ClientBuffers buffers = _memory.Responses;
+        buffers.Share.Take(buffers.Share.LimitBytes);
+        Task<int> read = buffers.AdmitAsync(0, ValueBytes, AskAgainAsync, Cancellation).AsTask();
+        buffers.Share.Release(buffers.Share.LimitBytes);
+
+        await Assert.ThrowsAsync<InvalidOperationException>(read.Soon);
+        Assert.Equal(0, buffers.Share.UsedBytes);
+        Assert.Equal(1, await AskAgainAsync());
+
+        async ValueTask<int> AskAgainAsync()
+        {
+            await buffers.TakeAsync(1, TimeSpan.MaxValue, Cancellation);
+            return 1;
+        }
+    }
+
+    [Fact]
     public async Task A_request_whose_client_has_stalled_is_refused_when_another_waits()
     {
         var pipe = new Pipe();

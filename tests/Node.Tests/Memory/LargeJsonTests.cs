@@ -23,7 +23,7 @@ public sealed class LargeJsonTests
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
-    public async Task Lists_and_transactions_over_REST_are_sent_key_by_key()
+    public async Task Lists_and_transactions_over_REST_are_sent_in_segments()
     {
         const int Keys = 3;
         await using AuthNode node = await SmallNode.StartAsync();
@@ -56,8 +56,8 @@ public sealed class LargeJsonTests
         Assert.Equal(values, ValuesOf(txn.RootElement.GetProperty("results")[0]));
         Assert.Equal("utf-8", response.Content.Headers.ContentType?.CharSet);
 
-        // A zero byte takes six characters.
-        Assert.Equal([6, 6], largestWrites.Select(bytes => bytes / SmallNode.ValueBytes));
+        // A zero byte takes six characters, but no value is encoded whole.
+        Assert.Equal([true, true], largestWrites.Select(bytes => bytes <= 64 * 1024));
     }
 
     [Theory]

@@ -293,6 +293,47 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.Equal(("True", "False"), ((await SendAsync("GET", "search?text=db&limit=3"))["more"], (await SendAsync("GET", "search?text=db&limit=4"))["more"]));
     }
 
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData(0, 200)]
+    [InlineData(1, 413)]
+    public async Task A_replacement_beyond_the_size_of_a_request_is_refused(int excessBytes, int status)
+    {
+        const int Grown = 1000;
+        int valueBytes = (1536 * 1024) - "app/a".Length + excessBytes;
+        await SendAsync("PUT", "keys/app/a", "x".PadRight(valueBytes - Grown + 1, '.'));
+
+        Answer dryRun = await SendAsync("POST", "replace/app?dryRun", $$"""{"find":"x","with":"{{new string('y', Grown)}}"}""");
+
+        Assert.Equal(status, dryRun.Status);
+        Assert.Equal(status == 413, dryRun.Text.Contains("app/a would be larger than the 1572864 bytes", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_replacement_that_is_too_long_to_check_needs_a_decision_too()
+    {
+        string body = $$"""{"find":"x","with":"{{new string('y', 1000)}}"}""";
+        await SendAsync("PUT", "keys/app/a", $"<a>{new string('x', 600)}</a>");
+
+        JsonElement key = (await SendAsync("POST", "replace/app?dryRun", body)).Json.GetProperty("keys")[0];
+
+        Assert.Equal(("xml", true), (key.GetProperty("breaks").GetString(), key.GetProperty("unchecked").GetBoolean()));
+        Assert.Contains("too long to check as XML", (await SendAsync("POST", "replace/app", body))["detail"], StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("RIFF0000WEBPVP8 ", "image/webp")]
+    [InlineData("deep", "application/json")]
+    public async Task A_value_gets_the_type_that_the_dashboard_recognizes(string value, string type)
+    {
+        await SendAsync("PUT", "keys/app/a", value == "deep" ? new string('[', 256) + new string(']', 256) : value);
+        using HttpClient client = new() { BaseAddress = new Uri(_app.Urls.First()), DefaultRequestHeaders = { { "Authorization", Root } } };
+        using HttpResponseMessage response = await client.GetAsync(new Uri("/api/v1/keys/app/a", UriKind.Relative));
+        Assert.Equal(type, response.Content.Headers.ContentType?.MediaType);
+    }
+
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
     public async Task A_replacement_that_breaks_a_value_needs_a_decision()

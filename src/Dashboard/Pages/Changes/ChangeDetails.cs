@@ -38,17 +38,23 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
             }
             else if (bytesRead <= MaxBytes && (isComparable || format is not null))
             {
-                ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
-                bytesRead += (read.Before?.Length ?? 0) + (read.After?.Length ?? 0);
-                details[change.Place] = await Interpretation.RunAsync(
-                    () => read is { RepeatedRevision: { } repeated, After: { } value }
-                        ? DescribeRepeat(value, repeated)
-                        : Describe(read.Before, read.After, isComparable),
-                    call.Cancellation);
+                (details[change.Place], int bytes) = await ValueAdmission.ReadAsync(() => ReadOneAsync(change, compacted, isComparable, call), call);
+                bytesRead += bytes;
             }
         }
 
         return _known = details;
+    }
+
+    private async Task<(ChangeDetail Detail, int Bytes)> ReadOneAsync(RecordedChange change, long compacted, bool isComparable, CallContext call)
+    {
+        ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
+        ChangeDetail detail = await ValueAdmission.RunAsync(
+            () => read is { RepeatedRevision: { } repeated, After: { } value }
+                ? DescribeRepeat(value, repeated)
+                : Describe(read.Before, read.After, isComparable),
+            call);
+        return (detail, (read.Before?.Length ?? 0) + (read.After?.Length ?? 0));
     }
 
     private ChangeDetail DescribeRepeat(ByteString value, long repeatedRevision) => format is { } shown

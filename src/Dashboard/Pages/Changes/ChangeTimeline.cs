@@ -227,8 +227,13 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             return OpenChange.Masked;
         }
 
-        ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
-        ValueDiff diff = await Interpretation.RunAsync(() => ValueDiff.Of(read.Before, read.After), call.Cancellation);
-        return new OpenChange(diff, read.RepeatedRevision is not null, ValueHistory.IsOldValueCompacted(change, compacted));
+        return await ValueAdmission.ReadAsync(
+            async () =>
+            {
+                ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
+                ValueDiff diff = await ValueAdmission.RunAsync(() => ValueDiff.Of(read.Before, read.After), call);
+                return new OpenChange(diff, read.RepeatedRevision is not null, ValueHistory.IsOldValueCompacted(change, compacted));
+            },
+            call);
     }
 }

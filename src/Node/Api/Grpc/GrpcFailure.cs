@@ -50,6 +50,9 @@ internal static class GrpcProtocolErrors
     public static readonly EtcdError NoRequest = new(StatusCode.Internal, "cardinality violation: received no request message from non-client-streaming RPC");
     public static readonly EtcdError CompressedFlagWithoutEncoding = new(StatusCode.Internal, "grpc: compressed flag set with identity or empty encoding");
 
+    public static readonly EtcdError MetadataTooLarge =
+        new(StatusCode.ResourceExhausted, $"grpc: the metadata is larger than {Http2Input.MaxHeaderListBytes} bytes; send less, or a shorter token");
+
     public static EtcdError TooLarge(long size, int limit) =>
         new(StatusCode.ResourceExhausted, $"grpc: received message larger than max ({size} vs. {limit})");
 

@@ -57,6 +57,11 @@ internal sealed class GrpcMiddleware(
                 : RefuseNonGrpcAsync(http, GrpcProtocolErrors.BadContentType(contentType ?? ""));
         }
 
+        if (http.Features is StreamContext { IsHeaderTooLarge: true })
+        {
+            return RespondWithError(http.Response, StatusCodes.Status200OK, GrpcProtocolErrors.MetadataTooLarge);
+        }
+
         string? timeoutText = request.Headers.GrpcTimeout;
         TimeSpan? timeout = timeoutText is null ? null : GrpcTimeout.Parse(timeoutText);
         if (timeoutText is not null && timeout is null)

@@ -125,7 +125,7 @@ internal sealed class RunRoutes(
             async () => action == "undo"
                 ? await planner.PlanAsync(new RunAction { UndoRun = id }, call.Context)
                 : await planner.FinishAsync(await runs.FindAsync(mark, call.Context), call.Context),
-            call.Context.Cancellation);
+            call.Context);
         BulkRunner? run = isDryRun ? null : await RunAsync(runs, plan, call);
         HashSet<byte[]> skipped = [.. run?.SkippedKeys ?? []];
         IEnumerable<RestoredKeyBody> listed = plan.Keys.Where(key => key.Change != PlannedChange.Unchanged || plan.Removes)

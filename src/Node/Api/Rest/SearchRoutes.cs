@@ -2,6 +2,7 @@ using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Logic.Search;
+using WebEtcd.Logic.Values;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
@@ -27,8 +28,8 @@ internal sealed class SearchRoutes(
     private const int DefaultLimit = 1000;
     private const int MaxLimit = 5000;
 
-    /// <summary>The memory of a result beside its name, with the longest excerpt.</summary>
-    private const int BytesPerHit = 1024;
+    /// <summary>The memory of a result beside its name and the characters of its excerpt.</summary>
+    private const int BytesPerHit = 256;
 
     private readonly FolderTransfer _transfer = new(keys, runs, conversions);
 
@@ -106,11 +107,7 @@ internal sealed class SearchRoutes(
             Revision = await revisions.ReadAsync(call) ?? 0,
             ExcerptSource = (key, value) => SearchExcerpts.SourceOf(key, value, hidesSecrets),
         };
-        FindProgress found = await HttpBuffers.AdmitResponseAsync(
-            call.Http,
-            () => FindAsync(query, call.Context),
-            static all => all.Hits.Sum(static hit => (long)hit.Key.Length + BytesPerHit),
-            call.Context.Cancellation);
+        FindProgress found = await ValueAdmission.HoldAsync(ValueAdmission.GateOfSearch(query.IsPattern), () => FindAsync(query, call), call.Context);
         IEnumerable<FoundKeyBody> hits = found.Hits.Take(limit).Select(static hit => new FoundKeyBody(hit));
         SearchResultBody answer = new(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits)
         {
@@ -144,13 +141,15 @@ internal sealed class SearchRoutes(
         ReplacePlanner planner = new(keys, browser, await runs.RulesAsync(call.Context));
         ReplaceSearch search = await planner.FindAsync(action, call.Context);
         (ReplacePlan planned, FolderImport writes) =
-            await conversions.RunAsync(() => PlanAsync(planner, search, invalid, options, call), call.Context.Cancellation);
+            await conversions.RunAsync(() => PlanAsync(planner, search, invalid, options, call), call.Context);
         ImportResult result = await TransferRoutes.RunAsync(writes, "replacement", call);
         var described = result.Keys.ToDictionary(static key => key.Key);
         IEnumerable<ReplacedKeyBody> listed = planned.Plan.Keys
             .Select(key => new ReplacedKeyBody(
-                described.GetValueOrDefault(key.Key) ?? new ImportedKey(key.Key, "keep", null), key.Breaks?.ToString().ToLowerInvariant()))
-            .Concat(planned.Binary.Select(static key => new ReplacedKeyBody(new ImportedKey(key, "binary", null), null)));
+                described.GetValueOrDefault(key.Key) ?? new ImportedKey(key.Key, "keep", null),
+                key.Breaks?.ToString().ToLowerInvariant(),
+                key.IsUnchecked))
+            .Concat(planned.Binary.Select(static key => new ReplacedKeyBody(new ImportedKey(key, "binary", null), null, isUnchecked: false)));
         int broken = planned.Plan.Keys.Count(static key => key.Breaks is not null);
         string? run = result.Written > 0 ? result.Mark?.ToString() : null;
         ReplaceResultBody answer = new(
@@ -174,18 +173,24 @@ internal sealed class SearchRoutes(
         _ => NameHints.Join("No key was searched.", await hints.ExplainMissingAsync(KeyFolder.Of(call.Key), isPrefix: true, call.Context)),
     };
 
-    private async ValueTask<FindProgress> FindAsync(FindQuery query, CallContext context)
+    /// <summary>Counts the results as a response. The search keeps its seat until then, so only a few wait with their results.</summary>
+    private async Task<FindProgress> FindAsync(FindQuery query, RestCall call)
     {
         List<FindHit> hits = [];
         FindProgress last = new(hits, 0, 0);
-        await foreach (FindProgress progress in browser.FindAsync(query, context))
+        await foreach (FindProgress progress in browser.FindAsync(query, call.Context))
         {
             hits.AddRange(progress.Hits);
             last = progress;
         }
 
+        await HttpBuffers.HoldAsync(call.Http, JsonResponse.BytesWith(hits.Sum(BytesOf)), call.Context.Cancellation);
         return last with { Hits = hits };
     }
+
+    /// <summary>A long name is the array of the key index.</summary>
+    private static long BytesOf(FindHit hit) => BytesPerHit + Math.Min(hit.Key.Length, LongKeys.MaxWholeBytes)
+        + (hit.Excerpt is { } excerpt ? sizeof(char) * (excerpt.Before.Length + excerpt.Match.Length + excerpt.After.Length) : 0);
 
     private async Task<(ReplacePlan Planned, FolderImport Writes)> PlanAsync(
         ReplacePlanner planner, ReplaceSearch search, string? invalid, ImportOptions options, RestCall call)
@@ -196,7 +201,8 @@ internal sealed class SearchRoutes(
             throw new ProblemException(
                 409,
                 "becomes_invalid",
-                $"{KeyText.Format(broken.Key)} would no longer be valid {broken.Breaks.ToString()!.ToUpperInvariant()}, so nothing was written. "
+                $"{KeyText.Format(broken.Key)} would {(broken.IsUnchecked ? "be too long to check as" : "no longer be valid")} "
+                + $"{broken.Breaks.ToString()!.ToUpperInvariant()}, so nothing was written. "
                 + "dryRun lists all such keys. Add invalid=keep to leave them out, or invalid=write to write them too.");
         }
 

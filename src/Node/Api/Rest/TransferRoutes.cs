@@ -83,12 +83,16 @@ internal sealed class TransferRoutes(
         byte[] folder = FolderOf(call);
         bool isRelative = call.Query.GetFlag("relative");
         long revision = await revisions.ReadAsync(call) ?? 0;
-        ExportedFile file = await HttpBuffers.AdmitResponseAsync(
-            call.Http,
-            () => ConvertAsync(() => _transfer.ExportAsync(folder, format, isRelative, revision, call.Context), call),
-            static read => read.Content.Length,
-            call.Context.Cancellation,
-            copies: 1);
+        ExportedFile file = await ConvertAsync(
+            async () =>
+            {
+                // Only the call that has the turn waits with its file.
+                ExportedFile written = await _transfer.ExportAsync(folder, format, isRelative, revision, call.Context);
+                await HttpBuffers.HoldAsync(call.Http, written.Content.Length, call.Context.Cancellation);
+                return written;
+            },
+            call);
+
         // A misspelled folder must not pass for a backup.
         if (file.KeyCount == 0 && folder.Length > 0)
         {
@@ -203,7 +207,7 @@ internal sealed class TransferRoutes(
     {
         try
         {
-            return await conversions.RunAsync(convert, call.Context.Cancellation);
+            return await conversions.RunAsync(convert, call.Context);
         }
         catch (InvalidDataException error)
         {

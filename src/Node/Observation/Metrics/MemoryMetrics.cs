@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Values;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
@@ -30,6 +31,10 @@ internal static class MemoryMetrics
             "webetcd_memory_share_delayed_total", "How often work waited for a share or for its turn.", PerShare(share => share.Delayed));
         yield return MetricFamily.Counters(
             "webetcd_memory_share_refused_total", "How often a share refused or aborted work.", PerShare(share => share.Refused));
+        yield return MetricFamily.Gauge(
+            "webetcd_value_requests_running", "Searches, files and requests for large values that are admitted.", static () => FairGate.Running);
+        yield return MetricFamily.Gauge(
+            "webetcd_value_requests_waiting", "Searches, files and requests for large values that wait for admission.", static () => FairGate.Waiting);
     }
 }
 

@@ -55,18 +55,26 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
         }
     }
 
-    /// <summary>Takes the excerpts from the query's source. That can take long, so call it without a turn for large reads.</summary>
+    /// <summary>Takes the excerpts from the query's source. That can take long, so call it without a slot of the pool.</summary>
     public async ValueTask MakeExcerptsAsync(CancellationToken cancellation)
     {
         while (_held.TryDequeue(out (int Hit, byte[] Value) next))
         {
             cancellation.ThrowIfCancellationRequested();
-            FindHit hit = _hits[next.Hit];
-            byte[] value = next.Value;
-            if (await Interpretation.RunAsync(() => query.ExcerptSource!(hit.Key, value), cancellation) is { } source)
-            {
-                _hits[next.Hit] = hit with { Excerpt = ExcerptOf(source) };
-            }
+            (int hit, byte[] value) = next;
+            _hits[hit] = await ValueThreads.RunAsync(() => WithExcerpt(_hits[hit], value), cancellation);
+        }
+
+        _heldBytes = 0;
+    }
+
+    /// <summary>The same on a thread that may block.</summary>
+    public void MakeExcerpts(CancellationToken cancellation)
+    {
+        while (_held.TryDequeue(out (int Hit, byte[] Value) next))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            _hits[next.Hit] = WithExcerpt(_hits[next.Hit], next.Value);
         }
 
         _heldBytes = 0;
@@ -82,6 +90,9 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
 
     // Each search would otherwise copy all long keys of the store.
     private byte[] Keep(ReadOnlySpan<byte> key) => key.Length > LongKeys.MaxWholeBytes ? Source!.SharedKey(key) : key.ToArray();
+
+    private FindHit WithExcerpt(FindHit hit, byte[] value) =>
+        query.ExcerptSource!(hit.Key, value) is { } source ? hit with { Excerpt = ExcerptOf(source) } : hit;
 
     private FindExcerpt ExcerptOf(byte[] source) =>
         matcher.TryFind(source, out TextMatch shown) ? shown.Excerpt(query.ShowsEdgeSpaces) : FindExcerpt.Hidden;

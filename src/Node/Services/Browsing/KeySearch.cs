@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
+using WebEtcd.Logic.Values;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
@@ -13,7 +14,7 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.Node.Services.Browsing;
 
 /// <summary>
-/// Searches keys and values of one revision. Like a large range, a search reads in turns of a few milliseconds and locks the index for some hundred keys at a
+/// Searches keys and values of one revision. A search reads in turns of a few milliseconds and locks the index for some hundred keys at a
 /// time. It runs at full speed for the first 150 ms, so that early matches appear at once. After that it pauses between turns while there are writes.
 /// </summary>
 internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Authorizer authorizer, LargeReadLimiter limiter, TimeProvider time)
@@ -24,7 +25,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
     private static readonly ByteString SecondKey = ByteString.CopyFrom(0, 0);
 
     /// <exception cref="EtcdException">
-    /// The query is invalid, the caller is not a valid user, or a compaction or a change of users or roles interrupted the search.
+    /// The query is invalid, the caller is not a valid user, or it has waited too long, or a compaction or a change of its permissions interrupted the search.
     /// </exception>
     public async IAsyncEnumerable<FindProgress> RunAsync(FindQuery query, CallContext context, [EnumeratorCancellation] CancellationToken cancellation = default)
     {
@@ -33,7 +34,11 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
             throw new EtcdException(StatusCode.InvalidArgument, $"limit is {query.Limit}: a search finds 1 to {FindQuery.MaxLimit} keys");
         }
 
-        using TextMatcher matcher = new(query.Text, query.IsPattern, query.MatchesCase, query.MatchesWholeWords);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation, cancellation);
+        cancellation = either.Token;
+        using Seat? seat = await ValueAdmission.EnterAsync(ValueAdmission.GateOfSearch(query.IsPattern), context.WithCancellation(cancellation));
+        TextMatcher CreateMatcher() => new(query.Text, query.IsPattern, query.MatchesCase, query.MatchesWholeWords);
+        using TextMatcher matcher = query.IsPattern ? await ValueThreads.RunAsideAsync(CreateMatcher, cancellation) : CreateMatcher();
         using NameMatcher names = new(query, matcher);
         await reads.WaitAsync(context);
         ByteString start = query.Prefix.IsEmpty ? FirstKey : ByteString.CopyFrom(query.Prefix.Span);
@@ -46,7 +51,6 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         }
 
         bool isPartial = readableRanges is not [var only] || only != (start, end);
-        using LargeReadSlot slot = await limiter.TakeSlotAsync(context.Cancellation);
 
         // Open a range that contains no keys. While it is open, no compaction deletes records of this revision.
         using RangeAnswer anchor = reader.OpenRange(new RangeRequest { Key = FirstKey, RangeEnd = SecondKey, Revision = query.Revision, KeysOnly = true });
@@ -63,10 +67,10 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
             for (bool hasMore = true; hasMore && !collector.IsFull;)
             {
                 cancellation.ThrowIfCancellationRequested();
-                hasMore = await ReadAsync(answer, collector, slot, cancellation);
+                hasMore = await ReadAsync(answer, collector, query.IsPattern, cancellation);
                 if (!authorizer.IsCurrent(permissions))
                 {
-                    throw new EtcdException(EtcdErrors.AuthOldRevision);
+                    permissions = await RequireSameAsync(readableRanges, start, end, context);
                 }
 
                 if (reports.ShouldReport(collector.HasHits))
@@ -74,7 +78,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
                     yield return new FindProgress(collector.Take(), collector.Searched, revision) { IsPartial = isPartial };
                 }
 
-                await pacer.PauseAsync(slot.Cancellation);
+                await pacer.PauseAsync(cancellation);
             }
         }
 
@@ -89,42 +93,36 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         _ => [],
     };
 
-    /// <summary>
-    /// Reads for one time slice. False if the range has no more keys. Runs on the thread pool, because the caller may be the circuit of a page, which must stay
-    /// responsive.
-    /// </summary>
-    private async Task<bool> ReadAsync(RangeAnswer answer, HitCollector collector, LargeReadSlot slot, CancellationToken cancellation)
+    /// <summary>Reads for one time slice. False if the range has no more keys.</summary>
+    private async Task<bool> ReadAsync(RangeAnswer answer, HitCollector collector, bool isPattern, CancellationToken cancellation)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(slot.Cancellation, cancellation);
-        try
+        bool ReadSlice() => reader.ReadOrStopNode(Read, (answer, collector));
+        if (isPattern)
         {
-            await limiter.BeginTurnAsync(slot);
-            return await Task.Run(
-                async () =>
+            // An expression can take seconds for one value.
+            return await ValueThreads.RunAsideAsync(
+                () =>
                 {
-                    bool hasMore = ReadAndEndTurn(answer, collector);
-                    await collector.MakeExcerptsAsync(either.Token);
-                    return hasMore;
+                    bool isUnfinished = ReadSlice();
+                    collector.MakeExcerpts(cancellation);
+                    return isUnfinished;
                 },
-                CancellationToken.None);
+                cancellation);
         }
-        catch (OperationCanceledException) when (slot.IsEnded)
-        {
-            // The search has waited so long that other large reads have got its memory.
-            throw new EtcdException(EtcdErrors.TooManyRequests);
-        }
+
+        // The caller may be the circuit of a page, which must stay responsive.
+        bool hasMore = await ValueThreads.RunInSlotAsync(ReadSlice, cancellation).ConfigureAwait(false);
+        await collector.MakeExcerptsAsync(cancellation);
+        return hasMore;
     }
 
-    private bool ReadAndEndTurn(RangeAnswer answer, HitCollector collector)
+    /// <summary>Users and roles also change when the use of any token is recorded. Returns their new state.</summary>
+    /// <exception cref="EtcdException">The caller may now read other parts of the range.</exception>
+    private async ValueTask<AuthState> RequireSameAsync(
+        IReadOnlyList<(ByteString Key, ByteString RangeEnd)> readable, ByteString start, ByteString end, CallContext context)
     {
-        try
-        {
-            return reader.ReadOrStopNode(Read, (answer, collector));
-        }
-        finally
-        {
-            limiter.End();
-        }
+        (AuthState state, IReadOnlyList<(ByteString Key, ByteString RangeEnd)> now) = await authorizer.FindReadableAsync(context, start, end);
+        return now.SequenceEqual(readable) ? state : throw new EtcdException(EtcdErrors.AuthOldRevision);
     }
 
     private bool Read((RangeAnswer Answer, HitCollector Collector) work)

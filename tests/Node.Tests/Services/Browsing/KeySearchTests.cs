@@ -1,8 +1,10 @@
 using System.Text;
+using WebEtcd.Node.Services.Credentials;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Tests.Services.Browsing;
 
@@ -66,6 +68,38 @@ public sealed class KeySearchTests
         Assert.Equal(5, (await FindAsync(node, everywhere, await node.LoginAsync("root", "rpw"))).Found.Split(' ').Length);
         EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => FindAsync(node, everywhere, CallContext.None));
         Assert.Equal(EtcdErrors.UserEmpty, refusal.Error);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("the use of a token", true)]
+    [InlineData("a permission for other keys", true)]
+    [InlineData("the permission for these keys", false)]
+    [InlineData("the user", false)]
+    public async Task Only_a_change_of_the_callers_own_permissions_fails_a_running_search(string change, bool succeeds)
+    {
+        await using AuthNode node = await TokenNode.StartAsync();
+        CallContext root = await node.LoginAsync("root", "rpw");
+        CallContext alice = await node.LoginAsync("alice", "apw");
+        Assert.Null(await node.PutAsync("/app/word", (await node.CreateTokenAsync("root")).Caller()));
+        await using IAsyncEnumerator<FindProgress> search = node.Get<IKeyBrowserService>()
+            .FindAsync(new FindQuery("/app/"u8.ToArray(), "word", 10) { InValues = true }, alice).GetAsyncEnumerator();
+        Assert.True(await search.MoveNextAsync());
+        object before = node.Get<EtcdStateMachine>().Auth.State;
+
+        Task RevokeAsync(string key, string end) => node.Auth.RoleRevokePermissionAsync(
+            new AuthRoleRevokePermissionRequest { Role = "alice", Key = AuthNode.Bytes(key), RangeEnd = AuthNode.Bytes(end) }, root).AsTask();
+        await (change switch
+        {
+            "the use of a token" => node.Get<TokenUses>().RecordAsync(CancellationToken.None),
+            "a permission for other keys" => RevokeAsync("/other/", "/other0"),
+            "the permission for these keys" => RevokeAsync("/app/", "/app0"),
+            _ => node.Auth.UserDeleteAsync(new AuthUserDeleteRequest { Name = "alice" }, root).AsTask(),
+        });
+
+        Assert.NotSame(before, node.Get<EtcdStateMachine>().Auth.State);
+        Exception? error = await Record.ExceptionAsync(async () => await search.MoveNextAsync());
+        Assert.Equal(succeeds ? null : typeof(EtcdException), error?.GetType());
     }
 
     private static async Task<(string Found, FindProgress Last)> FindAsync(AuthNode node, FindQuery query, CallContext? caller = null)

@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Tests.Services.Browsing;
 public sealed class ValueWorkTests
 {
     [Fact]
-    public async Task Searches_that_wait_for_their_excerpts_hold_no_read_turn_and_stop_when_they_are_abandoned()
+    public async Task Searches_that_wait_for_their_excerpts_leave_room_for_other_callers_and_stop_when_they_are_abandoned()
     {
         await using AuthNode node = await AuthNode.StartAsync();
         await PutAsync(node, keys: 2, valueBytes: 200_000);
@@ -29,14 +29,16 @@ public sealed class ValueWorkTests
                 _ => null),
         };
 
+        CallContext crowd = new() { Origin = new CallOrigin(default, "10.0.0.1") };
         using CancellationTokenSource callers = new();
         TaskCompletionSource<bool> released = new();
-        _ = LargeTreeTurn.RunAsync(() => released.Task.Result, CancellationToken.None);
+        _ = ValueThreads.RunInTurnAsync(() => released.Task.Result, CancellationToken.None);
         try
         {
-            Task[] searches = [.. Enumerable.Range(0, PoolThreads.Count).Select(_ => CountHitsAsync(node, costly, callers.Token))];
-            await Patience.UntilAsync(() => Volatile.Read(ref started) >= searches.Length);
-            Assert.Equal(2, await CountHitsAsync(node, plain, CancellationToken.None).Soon());
+            Task[] searches = [.. Enumerable.Range(0, 40).Select(_ => CountHitsAsync(node, costly, crowd, callers.Token))];
+            await Patience.UntilAsync(() => Volatile.Read(ref started) >= 1);
+            Assert.Equal(0, node.Get<ClientMemory>().Responses.Share.UsedBytes);
+            Assert.Equal(2, await CountHitsAsync(node, plain, CallContext.None, CancellationToken.None).Soon());
             await callers.CancelAsync();
             foreach (Task search in searches)
             {
@@ -110,10 +112,10 @@ public sealed class ValueWorkTests
         Assert.Contains("Guid.Parse", logs.Lines.Last().Text);
     }
 
-    private static async Task<int> CountHitsAsync(AuthNode node, FindQuery query, CancellationToken cancellation)
+    private static async Task<int> CountHitsAsync(AuthNode node, FindQuery query, CallContext call, CancellationToken cancellation)
     {
         int hits = 0;
-        await foreach (FindProgress progress in node.Get<IKeyBrowserService>().FindAsync(query, CallContext.None).WithCancellation(cancellation))
+        await foreach (FindProgress progress in node.Get<IKeyBrowserService>().FindAsync(query, call).WithCancellation(cancellation))
         {
             hits += progress.Hits.Count;
         }

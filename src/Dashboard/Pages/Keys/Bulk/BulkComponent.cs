@@ -53,7 +53,11 @@ public abstract class BulkComponent : AddressedPage
     private protected Task PlanKeysAsync(Func<BulkPlanner, Task<BulkPlan>> plan) => PlanAsync(rules => plan(new BulkPlanner(GetKeysWithSecrets(), rules)));
 
     private protected async Task<KeyRules> ReadRulesAsync() =>
-        new(await WriteRights.OfAsync(Get<IAccessService>(), Call), key => IsMasked(key)) { MostKeys = Runs.MostKeys };
+        new(await WriteRights.OfAsync(Get<IAccessService>(), Call), key => IsMasked(key))
+        {
+            MostKeys = Runs.MostKeys,
+            MostWrittenBytes = Runs.MostWrittenBytes,
+        };
 
     /// <summary>Removes the plan, also one that is still being read, and shows a problem if there is one.</summary>
     /// <returns>False while the plan runs. It then stays, and the caller must ignore the user's choice.</returns>

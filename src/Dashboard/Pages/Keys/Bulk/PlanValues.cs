@@ -18,6 +18,15 @@ internal sealed class PlanValues(IKeyValueService keys, Masks masks, BulkPlan pl
     public bool HasValues(PlannedKey planned) => planned.Change != PlannedChange.Unchanged
         && (planned.Change == PlannedChange.Deleted || planned.Value is not null || planned.Source is not null || plan.RestoredRevision is not null);
 
+    /// <param name="compare">Gets null for a key that does not exist before or after the run. It must have no side effects.</param>
+    public Task<T> CompareAsync<T>(PlannedKey planned, Func<ByteString?, ByteString?, T> compare, CallContext call) => ValueAdmission.ReadAsync(
+        async () =>
+        {
+            (ByteString? before, ByteString? after) = await ReadAsync(planned, call);
+            return await ValueAdmission.RunAsync(() => compare(before, after), call);
+        },
+        call);
+
     /// <summary>Returns null for a key that does not exist before or after the run.</summary>
     public async Task<(ByteString? Before, ByteString? After)> ReadAsync(PlannedKey planned, CallContext call)
     {
@@ -30,7 +39,7 @@ internal sealed class PlanValues(IKeyValueService keys, Masks masks, BulkPlan pl
             _ => await _history.ReadAsync(planned.Key, plan.RestoredRevision ?? plan.Revision, call),
         };
 
-        return await Interpretation.RunAsync(
-            () => masks.OfPair(planned.Key, before, after, planned.Source, isReplacement: plan.Kind == RunKind.Replace), call.Cancellation);
+        return await ValueAdmission.RunAsync(
+            () => masks.OfPair(planned.Key, before, after, planned.Source, isReplacement: plan.Kind == RunKind.Replace), call);
     }
 }

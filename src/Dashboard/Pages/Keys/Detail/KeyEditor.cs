@@ -190,7 +190,12 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
     }
 
     /// <summary>The draft merged with the other user's changes; null if both users changed the same lines, or if the version that both changes are based on is unknown.</summary>
-    public string? Merged => Conflict is { Base: { } old, Theirs: { } theirs } && !DraftIsHex && KeyText.IsText(theirs.Value.Span) ? LineMerge.Of(TextOf(old), Draft, TextOf(theirs)) : null;
+    public string? Merged => MergeOf(Conflict, Draft, DraftIsHex);
+
+    public string? MergeOf(KeyConflict? conflict, string draft, bool isHex) =>
+        conflict is { Base: { } old, Theirs: { } theirs } && !isHex && KeyText.IsText(theirs.Value.Span)
+            ? LineMerge.Of(TextOf(old), draft, TextOf(theirs))
+            : null;
 
     /// <summary>Replaces the draft by the merged text, for the user to check and save. Only then is it based on the other user's revision.</summary>
     public void Merge()

@@ -6,11 +6,10 @@ using WebEtcd.Shared.Protos;
 namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 
 /// <summary>The formats and the Kubernetes object of a value.</summary>
-/// <param name="Revision">Revision of the version that has this value.</param>
 /// <param name="Formats">Formats that can show the value; the most suitable first.</param>
 /// <param name="IsManaged">The value is a Kubernetes object that is not known to be damaged, so the page does not change it.</param>
 /// <param name="EditCommand">The kubectl command that edits the object; null for other values, and if its name is not known.</param>
-internal sealed record ValueInfo(long Revision, IReadOnlyList<ValueFormat> Formats, bool IsManaged, string? EditCommand)
+internal sealed record ValueInfo(IReadOnlyList<ValueFormat> Formats, bool IsManaged, string? EditCommand)
 {
     public static ValueInfo Of(KeyValue kv)
     {
@@ -19,6 +18,6 @@ internal sealed record ValueInfo(long Revision, IReadOnlyList<ValueFormat> Forma
             () => KubernetesYaml.Of(value) is { } yaml ? (true, yaml.EditWords) : (false, null),
             _ => (KubernetesYaml.IsObject(value), null));
         string? command = words is null ? null : string.Join(' ', words.Select(word => ShellText.Quote(word)));
-        return new ValueInfo(kv.ModRevision, ValueText.Formats(value), isManaged, command);
+        return new ValueInfo(ValueText.Formats(value), isManaged, command);
     }
 }

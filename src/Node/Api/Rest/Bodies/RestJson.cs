@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -51,7 +52,7 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 internal sealed partial class RestJson : JsonSerializerContext
 {
     private static readonly RestJson Readable = new(CreateOptions());
-    private static readonly RestJson Converted = new(CreateOptions(new StoredKeyConverter()));
+    private static readonly RestJson Converted = new(CreateOptions(new StoredKeyConverter(), new LongBytesConverter(), new LongTextConverter()));
 
     public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Readable.Options.GetTypeInfo(typeof(T));
 
@@ -60,7 +61,7 @@ internal sealed partial class RestJson : JsonSerializerContext
 
     public static void Write<T>(Utf8JsonWriter json, T body) => JsonSerializer.Serialize(json, body, ForResponse<T>());
 
-    private static JsonSerializerOptions CreateOptions(JsonConverter? converter = null)
+    private static JsonSerializerOptions CreateOptions(params JsonConverter[] converters)
     {
         // HTML characters need no escaping, because browsers do not treat a response as a page.
         var options = new JsonSerializerOptions
@@ -69,7 +70,7 @@ internal sealed partial class RestJson : JsonSerializerContext
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
             DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
         };
-        if (converter is not null)
+        foreach (JsonConverter converter in converters)
         {
             options.Converters.Add(converter);
         }
@@ -87,8 +88,11 @@ internal readonly record struct Utf8Text(ReadOnlyMemory<byte> Bytes)
     /// <summary>Returns null if the bytes are not text.</summary>
     public static Utf8Text? Of(ReadOnlyMemory<byte> bytes) => Utf8.IsValid(bytes.Span) ? new Utf8Text(bytes) : null;
 
-    /// <summary>Returns null if the bytes are text.</summary>
-    public static byte[]? Otherwise(ReadOnlyMemory<byte> bytes) => Utf8.IsValid(bytes.Span) ? null : bytes.ToArray();
+    /// <summary>Returns null if the bytes are text. A whole array, such as a key of the index, is not copied.</summary>
+    public static byte[]? Otherwise(ReadOnlyMemory<byte> bytes) =>
+        Utf8.IsValid(bytes.Span) ? null
+        : MemoryMarshal.TryGetArray(bytes, out ArraySegment<byte> part) && part.Count == part.Array!.Length ? part.Array
+        : bytes.ToArray();
 }
 
 internal sealed class Utf8TextConverter : JsonConverter<Utf8Text>
@@ -96,7 +100,7 @@ internal sealed class Utf8TextConverter : JsonConverter<Utf8Text>
     public override Utf8Text Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         throw new NotSupportedException("Only responses have this type.");
 
-    public override void Write(Utf8JsonWriter writer, Utf8Text value, JsonSerializerOptions options) => writer.WriteStringValue(value.Bytes.Span);
+    public override void Write(Utf8JsonWriter writer, Utf8Text value, JsonSerializerOptions options) => LongStrings.WriteText(writer, value.Bytes);
 }
 
 /// <summary>An error (RFC 9457).</summary>

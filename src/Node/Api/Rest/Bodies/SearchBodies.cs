@@ -55,7 +55,7 @@ internal sealed record WordChangeBody(string From, string To, int Values, bool P
         .Select(static count => new WordChangeBody(count.Change.Before, count.Change.After, count.Values, count.Change.IsPartial));
 }
 
-internal readonly struct ReplacedKeyBody(ImportedKey key, string? breaks)
+internal readonly struct ReplacedKeyBody(ImportedKey key, string? breaks, bool isUnchecked)
 {
     public Utf8Text? Key => Utf8Text.Of(key.Key);
 
@@ -65,6 +65,9 @@ internal readonly struct ReplacedKeyBody(ImportedKey key, string? breaks)
 
     /// <summary>The format that the new value no longer has, such as "json"; null if it stays valid.</summary>
     public string? Breaks => breaks;
+
+    /// <summary>The new value is too long to check, so it may still have that format; null if it was checked.</summary>
+    public bool? Unchecked => isUnchecked ? true : null;
 
     public IReadOnlyList<string>? Diff => key.Diff;
 }

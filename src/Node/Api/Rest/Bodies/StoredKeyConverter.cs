@@ -26,10 +26,10 @@ internal sealed class StoredKeyConverter : JsonConverter<StoredKeyBody>
     public override void Write(Utf8JsonWriter writer, StoredKeyBody value, JsonSerializerOptions options)
     {
         writer.WriteStartObject();
-        WriteBytes(writer, Key, Key64, value.GetKeyBytes().Span);
+        WriteBytes(writer, Key, Key64, value.GetKeyBytes().Memory);
         if (value.GetValueBytes() is { } bytes)
         {
-            WriteBytes(writer, Value, Value64, bytes.Span);
+            WriteBytes(writer, Value, Value64, bytes.Memory);
         }
 
         writer.WriteNumber(Revision, value.Revision);
@@ -43,15 +43,17 @@ internal sealed class StoredKeyConverter : JsonConverter<StoredKeyBody>
         writer.WriteEndObject();
     }
 
-    private static void WriteBytes(Utf8JsonWriter writer, JsonEncodedText textName, JsonEncodedText base64Name, ReadOnlySpan<byte> bytes)
+    private static void WriteBytes(Utf8JsonWriter writer, JsonEncodedText textName, JsonEncodedText base64Name, ReadOnlyMemory<byte> bytes)
     {
-        if (Utf8.IsValid(bytes))
+        if (Utf8.IsValid(bytes.Span))
         {
-            writer.WriteString(textName, bytes);
+            writer.WritePropertyName(textName);
+            LongStrings.WriteText(writer, bytes);
         }
         else
         {
-            writer.WriteBase64String(base64Name, bytes);
+            writer.WritePropertyName(base64Name);
+            LongStrings.WriteBase64(writer, bytes);
         }
     }
 }

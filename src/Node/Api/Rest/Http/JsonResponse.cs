@@ -11,6 +11,9 @@ internal static class JsonResponse
 {
     public const string TypeWithCharset = "application/json; charset=utf-8";
 
+    /// <summary>A full piece in a buffer whose size is a power of two, and its copy in the connection.</summary>
+    public const int BytesOfPieces = 3 * JsonPieces.PieceBytes;
+
     // HTML characters need no escaping, because browsers do not treat the response as a page.
     public static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -20,11 +23,15 @@ internal static class JsonResponse
     /// </summary>
     public static string TypeOf(ReadOnlySpan<byte> json) => Ascii.IsValid(json) ? "application/json" : TypeWithCharset;
 
+    /// <summary>The memory of a response whose objects take these bytes.</summary>
+    public static long BytesWith(long objectBytes) => objectBytes + Math.Min(BytesOfPieces, objectBytes);
+
     /// <summary>Sends a body of <see cref="RestJson"/>; a large one in pieces.</summary>
     /// <exception cref="OperationCanceledException">The client has closed the connection.</exception>
     public static async Task WriteAsync<T>(HttpContext http, T body, int status = StatusCodes.Status200OK, string? contentType = null)
     {
         using JsonPieces output = new(http, status, contentType);
+        LongStrings.DivertTo(output.FillString);
         await JsonSerializer.SerializeAsync(output, body, RestJson.ForResponse<T>(), CancellationToken.None);
         await output.EndAsync();
     }

@@ -103,9 +103,9 @@ internal static class ServiceProblems
             return new Problem(400, "future_revision", "The store has not reached that revision yet.");
         }
 
-        if (error == EtcdErrors.RequestTooLarge)
+        if (error.Message == EtcdErrors.RequestTooLarge.Message)
         {
-            return new Problem(413, "too_large", "The request is larger than this server takes (--max-request-bytes).");
+            return new Problem(413, "too_large", error.Detail ?? "The request is larger than this server takes (--max-request-bytes).");
         }
 
         if (error.Message == EtcdErrors.NoSpace.Message)

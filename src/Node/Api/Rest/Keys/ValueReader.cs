@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using System.Text.Unicode;
 using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
@@ -104,14 +104,6 @@ internal static class ContentGuess
     private const string Text = "text/plain; charset=utf-8";
     private const string Bytes = "application/octet-stream";
 
-    private static readonly (byte[] Start, string Type)[] PictureTypes =
-    [
-        ([0x89, (byte)'P', (byte)'N', (byte)'G', 0x0d, 0x0a, 0x1a, 0x0a], "image/png"),
-        ([0xff, 0xd8, 0xff], "image/jpeg"),
-        ("GIF87a"u8.ToArray(), "image/gif"),
-        ("GIF89a"u8.ToArray(), "image/gif"),
-    ];
-
     private static readonly (byte[] Ending, string Type)[] TextTypes =
     [
         (".yaml"u8.ToArray(), "application/yaml; charset=utf-8"),
@@ -123,12 +115,9 @@ internal static class ContentGuess
 
     public static string Of(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        foreach ((byte[] start, string type) in PictureTypes)
+        if (ImageType.Of(value) is { } image)
         {
-            if (value.StartsWith(start))
-            {
-                return type;
-            }
+            return image;
         }
 
         if (!Utf8.IsValid(value) || value.Contains((byte)0))
@@ -136,7 +125,8 @@ internal static class ContentGuess
             return Bytes;
         }
 
-        if (IsJson(value))
+        // Only objects and arrays count: a single number or word is valid JSON too, but more likely plain text.
+        if (CommentedJson.IsValid(value, allowsComments: false))
         {
             return JsonResponse.TypeOf(value);
         }
@@ -150,29 +140,5 @@ internal static class ContentGuess
         }
 
         return Text;
-    }
-
-    // Only objects and arrays count: a single number or word is valid JSON too, but more likely plain text.
-    private static bool IsJson(ReadOnlySpan<byte> value)
-    {
-        int first = value.IndexOfAnyExcept(" \t\r\n"u8);
-        if (first < 0 || value[first] is not ((byte)'{' or (byte)'['))
-        {
-            return false;
-        }
-
-        Utf8JsonReader reader = new(value);
-        try
-        {
-            while (reader.Read())
-            {
-            }
-
-            return true;
-        }
-        catch (JsonException)
-        {
-            return false;
-        }
     }
 }

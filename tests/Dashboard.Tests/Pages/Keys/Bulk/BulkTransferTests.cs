@@ -140,6 +140,7 @@ public sealed class BulkTransferTests : IAsyncDisposable
         page.Find("input[name=bulk-relative]").Change(isRelative);
         Assert.Equal(isRelative ? "limits" : "/mail/limits", page.Find(".bulk__list td").TextContent);
         page.Find(".bulk__form").Submit();
+        page.WaitForAssertion(() => Assert.StartsWith("Downloaded as", page.Find(".bulk__form [role=status]").TextContent), DashboardContext.Patience);
         return Saved();
     }
 

@@ -5,7 +5,9 @@ using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;
 
@@ -24,6 +26,28 @@ public sealed class HardValuePageTests
         Assert.DoesNotContain(HardValues.SecretInBase64, view.Markup);
         await view.Find(".notice button").ClickAsync();
         Assert.Contains(HardValues.SecretInBase64, view.Find("pre").TextContent);
+    }
+
+    [Fact]
+    public async Task A_viewer_that_waits_says_so_and_then_shows_its_newest_value()
+    {
+        await using DashboardContext context = new();
+        TaskCompletionSource<bool> released = new();
+        _ = ValueThreads.RunInTurnAsync(() => released.Task.Result, CancellationToken.None);
+        IRenderedComponent<ValueView> view;
+        try
+        {
+            view = context.Render<ValueView>(
+                parameters => parameters.Add(p => p.Value, HardValues.Ordinary["flags"](1)).Add(p => p.Format, ValueFormat.Json).Add(p => p.Revision, 1));
+            view.Render(parameters => parameters.Add(p => p.Value, HardValues.Ordinary["flags"](2)).Add(p => p.Revision, 2));
+            Assert.StartsWith("Waiting for this member", view.Find("[role=status]").TextContent);
+        }
+        finally
+        {
+            released.SetResult(true);
+        }
+
+        await view.WaitForAssertionAsync(() => Assert.Contains("\"needle\": 2", view.Find("pre").TextContent), Patience.Long);
     }
 
     [Theory]
