@@ -18,9 +18,9 @@ namespace WebEtcd.StateMachine;
 /// <summary>
 /// The replicated state: the result of applying all committed requests in log order, so it is the same on every member.
 /// <para>
-/// Threads: <see cref="Apply"/>, <see cref="ApplyMembership"/>, <see cref="Restore(PreparedRestore, long)"/>, <see cref="SerializeTables"/> and
-/// <see cref="DescribeTables"/> may be called only on the apply thread; everything else on any thread. In all types of this assembly, "apply thread" means the
-/// thread that applies entries at the moment. Several threads may take turns if they hold a common lock.
+/// Threads: <see cref="Apply"/>, <see cref="ApplyMembership"/>, <see cref="Restore(PreparedRestore, long)"/>, <see cref="SerializeTables"/>,
+/// <see cref="AddProofs"/> and <see cref="DescribeTables"/> may be called only on the apply thread; everything else on any thread. In all types of this
+/// assembly, "apply thread" means the thread that applies entries at the moment. Several threads may take turns if they hold a common lock.
 /// </para>
 /// Response headers contain only the revision. Any exception other than <see cref="EtcdException"/> means that an invariant or the disk is broken: the node
 /// must stop.
@@ -37,6 +37,7 @@ public sealed class EtcdStateMachine
     private readonly ReadOnlyTxnExecutor _readOnlyTxns;
     private readonly IRevisionStore _store;
     private readonly Func<long>? _maxRestoreBytes;
+    private readonly ulong _clusterId;
     private ulong _appliedIndex;
     private ulong _appliedTerm;
 
@@ -45,6 +46,7 @@ public sealed class EtcdStateMachine
         ArgumentNullException.ThrowIfNull(options);
         _store = store;
         _maxRestoreBytes = options.MaxRestoreBytes;
+        _clusterId = options.ClusterId;
         Kv = new MvccStore(store);
         Watches = new WatchableStore(Kv, options.Watches);
         Leases = new Lessor(options.MinLeaseTtlSeconds, options.LeaseTimes);
@@ -95,6 +97,9 @@ public sealed class EtcdStateMachine
     public ulong AppliedIndex => Volatile.Read(ref _appliedIndex);
 
     public ulong AppliedTerm => Volatile.Read(ref _appliedTerm);
+
+    /// <summary>Number of blocks of times and authors that the tables of the last restore named, and its store lacked.</summary>
+    public int MissingOriginBlocks => Kv.OriginRecords.MissingBlocks;
 
     /// <summary>Used space that counts toward the quota, in bytes.</summary>
     public long QuotaUsedBytes => _quota.UsedBytes;
@@ -259,9 +264,21 @@ public sealed class EtcdStateMachine
         tables.Origins = Kv.OriginRecords.Save();
         tables.Runs.AddRange(Runs.All);
         Terms.SaveTo(tables);
+        AddProofs(tables, _clusterId);
         byte[] bytes = tables.ToByteArray();
         Kv.Compactor.AllowDeletionUpTo(compactedRevision);
         return bytes;
+    }
+
+    /// <summary>Adds what lets a start recognize a damaged store and a foreign checkpoint. The tables must describe the present keys.</summary>
+    public void AddProofs(StateTables tables, ulong clusterId)
+    {
+        ArgumentNullException.ThrowIfNull(tables);
+        if (tables.CurrentRevision > 1)
+        {
+            tables.LiveKeys = Kv.Index.Digest.ToMessage();
+            tables.ClusterId = clusterId;
+        }
     }
 
     /// <summary>

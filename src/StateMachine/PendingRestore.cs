@@ -47,10 +47,10 @@ public sealed class PendingRestore : IRevisionVisitor
         long? bothIndexesBytes = isPurged ? null : IndexSize.BytesOf(machine) + maxBytes;
         var restore = new PendingRestore(tables, machine, bothIndexesBytes is { } bytes ? () => bytes : null);
         store.Scan(restore);
-        PreparedRestore prepared = restore.Finish(store);
-        if (prepared.HasIndex)
+        restore.DropIndexIfTooLarge();
+        if (restore._restorer.HasIndex)
         {
-            return prepared;
+            return restore.Finish(store);
         }
 
         var deletedKeys = new DeletedKeys(restore._compactedRevision, restore._restorer.CompactedDeletionCount);
@@ -68,12 +68,13 @@ public sealed class PendingRestore : IRevisionVisitor
     }
 
     /// <param name="store">The store of the records.</param>
-    /// <exception cref="InvalidOperationException">The tables do not match the records.</exception>
+    /// <exception cref="StoreMismatchException">The tables do not match the records.</exception>
     public PreparedRestore Finish(IRevisionStore store)
     {
         ArgumentNullException.ThrowIfNull(store);
         DropIndexIfTooLarge();
         _restorer.Finish(store, (_tables.Origins?.Numbers ?? []).ToHashSet());
+        RequireDigest(store);
         if (!_restorer.HasIndex)
         {
             RestoredLeases.CheckIds(_tables.Leases.Select(static row => row.Id));
@@ -82,6 +83,22 @@ public sealed class PendingRestore : IRevisionVisitor
 
         IEnumerable<LeaseRecord> leases = _tables.Leases.Select(static row => new LeaseRecord(row.Id, row.TtlSeconds, row.RemainingTtlSeconds));
         return new PreparedRestore(_tables, _restorer, _machine.Leases.PrepareRestore(leases, _restorer.Leases));
+    }
+
+    /// <summary>Also without an index, because a snapshot must be rejected before it replaces the receiver's own store.</summary>
+    private void RequireDigest(IRevisionStore store)
+    {
+        if (_tables.LiveKeys is not { } expected)
+        {
+            return;
+        }
+
+        KeyDigest found = _restorer.HasIndex ? _restorer.Index.Digest : DigestScan.Run(store, _restorer);
+        if (found != KeyDigest.Of(expected))
+        {
+            string difference = found.Count == expected.Count ? "other revisions of them" : $"{found.Count}";
+            throw new StoreMismatchException($"The revision store is damaged: its checkpoint has {expected.Count} keys, and it holds {difference}.");
+        }
     }
 
     private void DropIndexIfTooLarge()

@@ -17,6 +17,9 @@ public sealed record StateMachineOptions
 
     public required ulong MemberId { get; init; }
 
+    /// <summary>Written into checkpoints; 0 for a state that takes none.</summary>
+    public required ulong ClusterId { get; init; }
+
     /// <summary>Dates the entries of the <see cref="ChangeJournal"/>, in milliseconds since 1970; null for no journal.</summary>
     public required Func<long>? JournalClockMs { get; init; }
 
@@ -38,6 +41,7 @@ public sealed record StateMachineOptions
         MaxTxnOps = 128,
         MaxLearners = 1,
         MemberId = 0,
+        ClusterId = 0,
         JournalClockMs = null,
         MaxRestoreBytes = null,
         Watches = new WatchOptions

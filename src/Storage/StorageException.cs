@@ -48,6 +48,9 @@ public sealed class StorageException : Exception
         ? this
         : new StorageException($"{Reason}. {NextStepAfterDamage}", Path, Offset, this) { HasNextStep = true };
 
+    /// <summary>The same exception with particular advice.</summary>
+    internal StorageException WithNextStep(string step) => new($"{Reason}. {step}", Path, Offset, this) { HasNextStep = true };
+
     /// <summary>The same exception for another path.</summary>
     internal StorageException At(string path) => new(Reason, path, Offset, InnerException)
     {

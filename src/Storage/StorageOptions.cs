@@ -11,6 +11,9 @@ public sealed record StorageOptions
     /// <summary>Whether the directory gets marker files on which etcd fails. False removes them, which earlier releases need.</summary>
     public bool GuardsAgainstEtcd { get; init; }
 
+    /// <summary>Whether the directory opens although a join, damage or restore note is damaged. Only for reading a copy.</summary>
+    public bool ToleratesDamagedNotes { get; init; }
+
     /// <summary>File size of the write-ahead log, in bytes. Rounded down to a power of two of at least 16 KiB. An existing log keeps its size.</summary>
     public long WalSegmentBytes { get; init; } = DefaultWalSegmentBytes;
 

@@ -14,22 +14,16 @@ public sealed class LogEndTests
     private static readonly StorageOptions Options = StorageWorld.Options with { WalSegmentBytes = 1 << 20 };
 
     [Fact]
-    public void Every_cut_that_loses_an_entry_is_reported_or_refused()
+    public void Every_cut_that_loses_an_entry_is_found()
     {
         SimulatedDisk whole = Write(out int usedBytes);
         for (int length = 4; length < usedBytes; length += 12)
         {
             using var disk = new OverlayDisk(whole);
             disk.Open(Segment, DiskOpenMode.Existing).SetLength(length);
-            try
-            {
-                using NodeStorage storage = Open(disk);
-                Assert.Equal(new DiscardedLogEnd(Segment, length, IsCutShort: true), storage.Recovered.DiscardedLogEnd);
-            }
-            catch (StorageException error) when (StorageException.FindDamage(error) is not null)
-            {
-                Assert.NotEqual(0, length % WalGeometry.SectorBytes);
-            }
+            using NodeStorage storage = Open(disk);
+            StorageException loss = storage.Recovered.LogLoss!;
+            Assert.Equal((Segment, length, true), (loss.Path, loss.Offset, loss.IsDamage));
         }
 
         using NodeStorage untouched = Open(whole);
@@ -49,6 +43,7 @@ public sealed class LogEndTests
 
         using NodeStorage storage = Open(disk);
         Assert.Null(storage.Recovered.DiscardedLogEnd);
+        Assert.Null(storage.Recovered.LogLoss);
     }
 
     [Fact]
@@ -65,7 +60,7 @@ public sealed class LogEndTests
             // The first batch comes before any zeros are prepared, and fills pages that are written at once.
             running.Append(new HardState(1, 0, 0), [new Entry(1, 1, EntryType.Normal, new byte[300_000 + (seed * 9000)])], sync: false);
             using NodeStorage storage = Open(disk.Restart(seed, seed % 2 == 0 ? CrashStyle.KeepAll : CrashStyle.Shuffle));
-            Assert.False(storage.Recovered.DiscardedLogEnd is { IsCutShort: true }, $"seed {seed}");
+            Assert.True(storage.Recovered.LogLoss is null, $"seed {seed}");
             incompleteWrites += storage.Recovered.DiscardedLogEnd is null ? 0 : 1;
             Assert.Throws<StorageException>(running.Dispose);
         }

@@ -37,6 +37,8 @@ internal sealed class LostDataException : IOException
         + "and either of the two clusters may have the data that you need. "
         + $"{name} has: {ownCopy}. {peerName} has: {(peerCopy.Length > 0 ? peerCopy : "not known")}. "
         + (isRestored ? RestoreAdvice : "")
+        + $"A cut or replaced {Path.Combine(Path.GetFullPath(dataDirectory), "member", "META")} has the same effect. "
+        + "If this directory was copied, copy it again first. "
         + "Do not delete any data. Stop all members, and start each with its data directory from the cluster that you want to keep. "
         + "If one of those directories is lost, "
         + $"'webetcd doctor {CommandText.Of("--data-dir", Path.GetFullPath(dataDirectory))}' compares the data sets, "

@@ -1,9 +1,9 @@
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Joining;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Memory;
+using WebEtcd.Shared.Protos.Join;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
@@ -23,7 +23,9 @@ internal static class DirectoryCopy
     public static CopyListing List(IDisk disk, Storage.StorageOptions options, string? logDirectory, IReadOnlyList<long> revisions)
     {
         using var overlay = new OverlayDisk(disk);
-        using var storage = NodeStorage.Open(options with { GuardsAgainstEtcd = false }, overlay, TimeProvider.System, new SilentObserver());
+        options = options with { GuardsAgainstEtcd = false, ToleratesDamagedNotes = true };
+        using var storage = NodeStorage.Open(options, overlay, TimeProvider.System, new SilentObserver());
+        storage.AcceptLogLoss();
         RecoveredState recovered = storage.Recovered;
         NodeIdentity identity = recovered.Identity ?? throw new StorageException("does not contain a member's data", options.DataDirectory);
         if (revisions.Count == 0)
@@ -40,7 +42,7 @@ internal static class DirectoryCopy
             MaxRestoreBytes = static () => Ceilings.PoolOf(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes),
         };
         var machine = new EtcdStateMachine(machineOptions, storage.Revisions);
-        machine.Restore(recovered.Checkpoint?.Tables ?? default, recovered.Checkpoint?.AppliedIndex ?? 0, nowMs: 0);
+        storage.RestoreInto(machine, nowMs: 0);
         Apply(machine, recovered.Entries.Where(entry => entry.Index <= recovered.HardState.Commit));
 
         // No other member can replace the entries of a sole voter.
@@ -58,7 +60,9 @@ internal static class DirectoryCopy
         Apply(machine, recovered.Entries);
 
         string name = machine.Membership.NameOrId(identity.MemberId);
-        string? stopReason = Divergence.ReasonIn(storage.DamageMark.Read());
+        string? stopReason = Divergence.ReasonIn(storage.DamageMark.TryRead(out StorageException? markProblem));
+        byte[] joinNote = storage.JoinFile.TryRead(out StorageException? joinProblem);
+        byte[] restoreRecord = storage.RestoreFile.TryRead(out StorageException? restoreProblem);
         var copy = new DataCopy(CopyKind.Directory, name, summary, appliedIndex)
         {
             Times = MemberCopy.TimesOf(machine, revisions),
@@ -66,19 +70,21 @@ internal static class DirectoryCopy
             State = new MemberState(identity.ClusterId, identity.MemberId, MemberFlags.ListOf(machine.Membership))
             {
                 HasStopped = stopReason is not null,
-                HasForceFlag = new JoinNotes(storage).Current.HadForceFlag,
+                HasForceFlag = JoinNote.Parser.ParseFrom(joinNote).HadForceFlag,
                 IsRemoved = isRemoved,
-                Damage = storage.Verifier.Damage?.Message,
+
+                // A plan must not count on a copy that only --force-new-cluster starts.
+                Damage = (storage.Verifier.Damage ?? recovered.LogLoss)?.Message,
                 LogDirectory = logDirectory ?? "",
-                RestoredFrom = RestoreRecords.SourceOf(storage.RestoreFile.Read(), summary.Term),
+                RestoredFrom = RestoreRecords.SourceOf(restoreRecord, summary.Term),
             },
             DataDirectory = options.DataDirectory,
             RestoreArguments = MemberFlags.ForRestore(machine.Membership, identity.MemberId, options.DataDirectory, logDirectory),
         };
-        string[] problems = recovered.DiscardedLogEnd is { IsCutShort: true } cut ? [$"The end of {cut.Path} is missing: "
-            + "the file was truncated."] : [];
+        string[] lost = recovered.LogLoss is { } loss ? [$"{loss.Message}. Only --force-new-cluster starts this data, without the missing writes."] : [];
+        IEnumerable<string> notes = new[] { markProblem, joinProblem, restoreProblem }.OfType<StorageException>().Select(static note => $"{note.Message}.");
         string[] unverified = storage.Verifier.Failure is { } failure ? [$"The data of {name} was not checked for damage: {failure.TrimEnd('.')}."] : [];
-        return new CopyListing([copy], [.. problems, .. unverified]);
+        return new CopyListing([copy], [.. lost, .. notes, .. unverified]);
     }
 
     /// <summary>A start does not read the older values of a large store.</summary>

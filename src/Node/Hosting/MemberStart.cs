@@ -147,7 +147,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     {
         try
         {
-            return ReadLoneMember() is { IsUnused: true } || !Recovery.HasLog(Storage.Recovered);
+            return ReadLoneMember() is { IsUnused: true } || (Storage.Recovered.LogLoss is null && !Recovery.HasLog(Storage.Recovered));
         }
         catch (StorageException)
         {
@@ -160,12 +160,16 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     private async Task CheckRestartAsync()
     {
         NodeStorage storage = Storage;
-        LogEndFindings.Log(storage.Recovered.DiscardedLogEnd, logger);
         try
         {
             if ((RestartCheck.FindMember(storage) ?? FindForcedFounder()) is { } own)
             {
                 await WaitToResumeAsync(new RestartCheck(settings, own, storage, environment.Probe, _time));
+            }
+
+            if (Restart.Verdict != RestartVerdict.Force)
+            {
+                storage.ThrowIfLogLost();
             }
         }
         catch (StorageException damage)

@@ -244,6 +244,7 @@ internal sealed class NodeRuntime : IDisposable
         var events = new NodeEvents(identity.MemberId, state, clock.Time, loggers.CreateLogger<NodeEvents>());
         EtcdStateMachine machine = Recovery.RecoverStateMachine(options, identity, storage, clock, memory, environment.AdjustLeaseTimes);
         RecoveredLog recovered = Recovery.RecoverLog(start, ForcedSelf(options, start, identity), storage, machine);
+        LogEndFindings.Log(storage.Recovered, machine, loggers.CreateLogger<LogEndFindings>());
         EntryStore log = recovered.Entries;
         storageEvents.Connect(events, failStop.Trip);
         state.AppliedIndex = machine.AppliedIndex;

@@ -92,7 +92,7 @@ internal static partial class NodeServices
                 p.GetRequiredService<BackupJobs>(),
                 p.GetRequiredService<DamageAdvice>(),
                 p.GetRequiredService<DisplacementWatch>(),
-                new LogEndFindings(p.GetRequiredService<NodeRuntime>().State.Storage.Recovered.DiscardedLogEnd),
+                new LogEndFindings(p.GetRequiredService<NodeRuntime>().State.Storage.Recovered),
                 p.GetRequiredService<MemberDirectories>(),
                 p.GetRequiredService<RefusalFindings>(),
                 p.GetRequiredService<DivergenceCheck>(),

@@ -39,7 +39,7 @@ internal sealed class DamagedProcess : IApplicant
     {
         JoinNote note = JoinNote.Parser.ParseFrom(directory.JoinNote.Span);
         NodeIdentity? identity = directory.Identity ?? (note.Seat is { } seat ? new NodeIdentity(seat.ClusterId, note.MemberId) : null);
-        if (identity is null || settings.Size == 1 || note.IsCopy || Divergence.ReasonIn(directory.Mark.Span) is not null)
+        if (identity is null || !directory.AreNotesKnown || settings.Size == 1 || note.IsCopy || Divergence.ReasonIn(directory.Mark.Span) is not null)
         {
             return null;
         }

@@ -22,7 +22,7 @@ internal sealed record LoneMember(NodeIdentity Identity, bool IsOnlyFounder, boo
     /// <param name="rootPassword">That of --root-password-file on the present start; null without the flag.</param>
     public static LoneMember? Read(NodeStorage storage, string? rootPassword)
     {
-        if (RestartCheck.FindMember(storage) is not { Row: not null, Members.Count: 1 } own)
+        if (storage.Recovered.LogLoss is not null || RestartCheck.FindMember(storage) is not { Row: not null, Members.Count: 1 } own)
         {
             return null;
         }

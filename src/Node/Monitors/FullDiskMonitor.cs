@@ -10,7 +10,8 @@ namespace WebEtcd.Node.Monitors;
 
 /// <summary>
 /// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)
-/// Also raises it while the memory for keys is full, since the writes may come through other members. That alarm stays too.
+/// Also raises it while the memory for keys is full or the store is out of addresses, since the writes
+/// may come through other members. That alarm stays too.
 /// Disarms the alarm of a member that was removed. That is an ordinary request, so members of every release apply it alike.
 /// </summary>
 internal sealed partial class FullDiskMonitor(
@@ -37,6 +38,14 @@ internal sealed partial class FullDiskMonitor(
         }
     }
 
+    public void CheckAddresses()
+    {
+        if (storage.IsOutOfAddresses && !IsAlarmRaised)
+        {
+            quota.RaiseAlarm();
+        }
+    }
+
     public async Task DisarmRemovedMembersAsync(CancellationToken cancellation)
     {
         foreach (AlarmMember alarm in stateMachine.Alarms.Get(AlarmType.Nospace).Where(alarm => stateMachine.Membership.IsRemoved(alarm.MemberID)))
@@ -51,6 +60,7 @@ internal sealed partial class FullDiskMonitor(
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             CheckMemory();
+            CheckAddresses();
             if (storage.WasDiskFull)
             {
                 storage.CheckFreeSpace();

@@ -35,9 +35,8 @@ internal static class MomentExport
     private static void WriteBackup(RestoreTarget source, IDiskFile output)
     {
         using var storage = NodeStorage.Open(source.Storage, source.Disk, TimeProvider.System, new DeferredStorageObserver(new NodeMeters()));
-        RecoveredCheckpoint checkpoint = storage.Recovered.Checkpoint!;
         var machine = new EtcdStateMachine(StateMachineOptions.CreateOffline(), storage.Revisions);
-        machine.Restore(checkpoint.Tables, checkpoint.AppliedIndex, nowMs: 0);
+        storage.RestoreInto(machine, nowMs: 0);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         long length = 0;
         new BackupWriter(machine.DescribeTables(), machine.Kv.OpenHistory()).Write(bytes =>

@@ -48,6 +48,7 @@ internal static class SnapshotRestore
         ReadOnlyMemory<byte> lastOrigins = default;
         tables.Origins = OriginsOf(state.Origins.Select(block => lastOrigins = block.ToArray()), storage);
         Finish(machine, check, storage);
+        machine.AddProofs(tables, record.ClusterId);
         await storage.CheckpointAsync(tables.AppliedIndex, FirstTerm, tables.CurrentRevision, tables.ToByteArray());
         if (observer.Failure is { } failure)
         {

@@ -8,8 +8,8 @@ using WebEtcd.Storage.Checkpoints;
 namespace WebEtcd.Node.Services;
 
 /// <summary>
-/// Rejects writes that would exceed the quota or for which this member's disk or a voter's memory is too full, before they are proposed, and
-/// raises the NOSPACE alarm. The quota is checked again when a write is applied.
+/// Rejects writes that would exceed the quota or for which this member's disk or address range or a voter's memory is too full, before they are
+/// proposed, and raises the NOSPACE alarm. The quota is checked again when a write is applied.
 /// </summary>
 internal sealed class QuotaCheck(
     EtcdStateMachine stateMachine,
@@ -26,7 +26,7 @@ internal sealed class QuotaCheck(
     /// <exception cref="EtcdException">There is no space for the request.</exception>
     public void Check(InternalRaftRequest request)
     {
-        EtcdError? full = storage.IsDiskFull ? EtcdErrors.NoSpace : memory is { IsFull: true } ? memory.NoSpace : null;
+        EtcdError? full = storage.IsDiskFull || storage.IsOutOfAddresses ? EtcdErrors.NoSpace : memory is { IsFull: true } ? memory.NoSpace : null;
         EtcdError? error = full is not null && EtcdStateMachine.TakesSpace(request) ? full : stateMachine.CheckQuota(request);
         if (error is not null)
         {

@@ -82,6 +82,7 @@ internal static class Recovery
                 MaxTxnOps = options.Limits.MaxTxnOps,
                 MaxLearners = options.Cluster.MaxLearners,
                 MemberId = identity.MemberId,
+                ClusterId = identity.ClusterId,
                 JournalClockMs = options.Backups.IsContinuous ? () => clock.Time.GetUtcNow().ToUnixTimeMilliseconds() : null,
                 MaxRestoreBytes = () => Ceilings.PoolOf(memory.HeapBytes),
                 Watches = new WatchOptions
@@ -98,10 +99,9 @@ internal static class Recovery
                 LeaseTimes = adjustLeaseTimes(LeaseTimes.Of(electionMs)),
             },
             storage.Revisions);
-        RecoveredCheckpoint? checkpoint = storage.Recovered.Checkpoint;
         try
         {
-            stateMachine.Restore(checkpoint?.Tables ?? ReadOnlyMemory<byte>.Empty, checkpoint?.AppliedIndex ?? 0, clock.NowMs);
+            storage.RestoreInto(stateMachine, clock.NowMs);
         }
         catch (Exception error) when (error is InvalidOperationException or NotSupportedException or Google.Protobuf.InvalidProtocolBufferException)
         {
@@ -119,6 +119,14 @@ internal static class Recovery
         RecoveredState recovered = storage.Recovered;
         HardState hardState = recovered.HardState;
         IReadOnlyList<Entry> entries = recovered.Entries;
+        if (forcedSelf is not null)
+        {
+            // Before the loss is accepted, so that a start which fails leaves the log as it is.
+            ForcedCluster.ThrowIfRemoved(forcedSelf.Id, stateMachine.Membership, hardState.Commit, entries);
+            storage.AcceptLogLoss();
+        }
+
+        storage.ThrowIfLogLost();
         if (IsLogNew(storage))
         {
             // A member that joins begins without entries. The first ones from its leader replace those of an incomplete founding.
@@ -135,7 +143,6 @@ internal static class Recovery
         if (forcedSelf is not null)
         {
             hardState = hardState with { Commit = ForcedCluster.FindLastKeptIndex(forcedSelf.Id, hardState.Commit, entries) };
-            ForcedCluster.ThrowIfRemoved(forcedSelf.Id, stateMachine.Membership, hardState.Commit, entries);
             forcedEntries = ForcedCluster.CreateEntries(forcedSelf, stateMachine.Membership.Members, stateMachine.AppliedIndex, hardState, entries);
             if (forcedEntries.Count > 0)
             {

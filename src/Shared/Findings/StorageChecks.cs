@@ -3,7 +3,7 @@ using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Shared.Findings;
 
-/// <summary>Reports alarms, and warns before they occur: stores near their quota, and nearly full disks.</summary>
+/// <summary>Reports alarms, and warns before they occur: stores near their quota or the end of their addresses, and nearly full disks.</summary>
 internal static class StorageChecks
 {
     private const double NearlyFullShare = 0.8;
@@ -49,6 +49,11 @@ internal static class StorageChecks
             {
                 yield return NearlyFullDisk(member);
             }
+
+            if (member.Storage.StoreWrittenBytes >= StorageView.MaxWrittenBytes / 2)
+            {
+                yield return AddressesRunOut(member);
+            }
         }
     }
 
@@ -58,7 +63,7 @@ internal static class StorageChecks
             FindingLevel.Error,
             FindingCodes.NoSpace,
             "No space: writes are refused",
-            $"The store of {members} has reached its quota, or its disk or memory was full. Reads and deletes still work.",
+            $"The store of {members} has reached its quota, or its disk, memory or address range was full. Reads and deletes still work.",
             SpaceAdvice.NoSpace)
         {
             Blames = Blame.Growth,
@@ -82,6 +87,23 @@ internal static class StorageChecks
         Subject = member.NameOrId(),
         Blames = Blame.Growth,
     };
+
+    private static Finding AddressesRunOut(MemberView member)
+    {
+        long written = member.Storage.StoreWrittenBytes;
+        bool isRefusing = written >= StorageView.RefusedFromWrittenBytes;
+        return new Finding(
+            isRefusing ? FindingLevel.Error : FindingLevel.Warning,
+            FindingCodes.AddressesRunOut,
+            $"The store of {member.NameOrId()} {(isRefusing ? "has run" : "will run")} out of addresses",
+            string.Create(CultureInfo.InvariantCulture, $"It has written {written >> 40} TiB in its life. "
+                + $"From {StorageView.RefusedFromWrittenBytes >> 40} TiB on, writes are refused. "
+                + $"Deleting keys, defragmenting and replacing the member do not lower that figure."),
+            "Stop the clients, save a backup with 'etcdctl snapshot save', and restore all members from it with 'webetcd snapshot restore'.")
+        {
+            Subject = member.NameOrId(),
+        };
+    }
 
     private static Finding NearlyFullDisk(MemberView member) => new(
         FindingLevel.Warning,

@@ -321,6 +321,12 @@ public sealed record StorageView
     /// <summary>Upper bounds of the buckets of <see cref="SyncCounts"/>, in ascending order. The last bucket has no bound.</summary>
     public static readonly IReadOnlyList<TimeSpan> SyncBounds = [.. Enumerable.Range(0, 13).Select(power => TimeSpan.FromMicroseconds(125 << power))];
 
+    /// <summary>The revision store can write this many bytes in its life. A restore begins the count anew.</summary>
+    public const long MaxWrittenBytes = 128L << 40;
+
+    /// <summary>From this many <see cref="StoreWrittenBytes"/> on, writes that add data are refused.</summary>
+    public const long RefusedFromWrittenBytes = 120L << 40;
+
     /// <summary>Number of buckets, including the bucket without a bound.</summary>
     public static int SyncBuckets => SyncBounds.Count + 1;
 
@@ -405,6 +411,10 @@ public sealed record StorageView
     /// <summary>Why the member could not read all its data; empty if it could.</summary>
     [FieldNumber(43)]
     public string VerificationFailure { get; init; } = "";
+
+    /// <summary>All bytes that the revision store has ever written, also on the members that it was copied from; 0 if not reported.</summary>
+    [FieldNumber(44)]
+    public long StoreWrittenBytes { get; init; }
 
     /// <summary>Null if the member's release does not report it.</summary>
     [FieldNumber(50)]

@@ -28,7 +28,7 @@ internal sealed class DeletedKeys(long compactedRevision, int expectedKeys) : IR
         record.Revision.Main < compactedRevision && _deletions.TryGetValue(HashOf(record.Key), out Revision last) && record.Revision <= last;
 
     /// <summary>Clients choose the names, and a collision would lose a key. So the hash must be a cryptographic one.</summary>
-    private static (ulong, ulong) HashOf(ReadOnlySpan<byte> key)
+    public static (ulong, ulong) HashOf(ReadOnlySpan<byte> key)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(key, hash);

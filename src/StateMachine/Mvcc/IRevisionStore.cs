@@ -127,7 +127,8 @@ public interface IRevisionStore
     bool IsCompactionPaused => false;
 
     /// <summary>
-    /// Called after a restore has read all records with <see cref="Scan"/>. The store may now delete the records that only the replaced state needed.
+    /// Called after a restore has read all records with <see cref="Scan"/>. The store may now delete the records that only the replaced state,
+    /// or an earlier checkpoint, needed.
     /// </summary>
     void DropReplaced()
     {

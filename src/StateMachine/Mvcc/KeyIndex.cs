@@ -37,6 +37,8 @@ internal sealed class KeyIndex
     /// <summary>Size of the newest records of the keys that exist. The caller of <see cref="Record"/> adds its change.</summary>
     public long LiveBytes { get; set; }
 
+    public KeyDigest Digest { get; private set; }
+
     /// <summary>Number of keys, including deleted keys that are not compacted yet.</summary>
     public long KeyCount { get; private set; }
 
@@ -82,6 +84,7 @@ internal sealed class KeyIndex
     public int Record(ByteString key, in KeptRevision revision, long created, long version)
     {
         VersionCount++;
+        Digest += KeyDigest.Of(key.Span, revision);
         if (TryRecordAtHint(key, revision, created, version, out int replacedBytes))
         {
             return replacedBytes;
@@ -102,6 +105,7 @@ internal sealed class KeyIndex
         ref KeyState state = ref leaf.States[slot];
         bool wasLive = state.IsLive;
         replacedBytes = wasLive ? state.Newest.Size : 0;
+        Digest -= KeyDigest.Of(key.Span, state.Newest);
         state.Push(revision, created, version, _histories);
         if (state.IsLive != wasLive)
         {
@@ -127,6 +131,7 @@ internal sealed class KeyIndex
         {
             Insert(leaf, slot, key.ToArray(), new KeyState { Newest = revision, Created = created, Version = version });
             LiveBytes += revision.IsTombstone ? 0 : revision.Size;
+            Digest += KeyDigest.Of(key, revision);
             return true;
         }
 
@@ -141,7 +146,9 @@ internal sealed class KeyIndex
 
         bool wasLive = state.IsLive;
         LiveBytes -= wasLive ? state.Newest.Size : 0;
+        Digest -= KeyDigest.Of(key, state.Newest);
         bool isNewest = state.Merge(revision, created, version, _histories);
+        Digest += KeyDigest.Of(key, state.Newest);
         LiveBytes += state.IsLive ? state.Newest.Size : 0;
         AddLive(leaf, state.IsLive, wasLive);
         return isNewest;
@@ -288,6 +295,7 @@ internal sealed class KeyIndex
         NewestRevision = Math.Max(NewestRevision, revision.Main);
         _hintLeaf.RaiseNewestRevision(revision.Main);
         replacedBytes = _hintLeaf.States[_hintSlot].Newest.Size;
+        Digest -= KeyDigest.Of(key.Span, _hintLeaf.States[_hintSlot].Newest);
         _hintLeaf.States[_hintSlot].Push(revision, created, version, _histories);
         return true;
     }

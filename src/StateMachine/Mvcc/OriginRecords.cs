@@ -23,6 +23,9 @@ internal sealed class OriginRecords(IRevisionStore store, OriginLog log)
     /// <summary>Numbers of the blocks that the last checkpoint contains, or the next checkpoint will contain.</summary>
     private volatile FrozenSet<long> _neededNumbers = FrozenSet<long>.Empty;
 
+    /// <summary>Number of blocks that the last <see cref="Load"/> has missed.</summary>
+    public int MissingBlocks { get; private set; }
+
     public static bool IsOriginBlock(Revision record) => record.Sub >= FirstSub;
 
     public static long NumberOf(Revision record) => record.Sub - FirstSub;
@@ -64,6 +67,7 @@ internal sealed class OriginRecords(IRevisionStore store, OriginLog log)
         // Blocks that an older release has left behind may still exist. Their numbers must not be used again.
         _nextNumber = Math.Max(tables?.NextNumber ?? 0, lastNumber + 1);
         _neededNumbers = (tables?.Numbers ?? []).ToFrozenSet();
+        MissingBlocks = _neededNumbers.Count(number => !blocks.ContainsKey(number));
         if (tables is null)
         {
             log.MarkUnstored();

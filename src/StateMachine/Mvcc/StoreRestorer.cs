@@ -32,6 +32,9 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <summary>Number of revisions with several changes.</summary>
     public int TransactionCount => _changeCounts.Count;
 
+    /// <summary>Number of records so far that belong to the checkpoint.</summary>
+    public long RecordCount { get; private set; }
+
     /// <summary>Number of deletions before the last compaction.</summary>
     public int CompactedDeletionCount { get; private set; }
 
@@ -57,7 +60,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
     /// <summary>Call this after all records were visited.</summary>
     /// <param name="store">The store of these records.</param>
     /// <param name="neededOrigins">The numbers of the blocks that the tables name. The store may contain many obsolete blocks.</param>
-    /// <exception cref="InvalidOperationException">Revisions that were not compacted are missing: the store is damaged.</exception>
+    /// <exception cref="StoreMismatchException">Revisions that were not compacted are missing: the store is damaged.</exception>
     public void Finish(IRevisionStore store, IReadOnlySet<long> neededOrigins)
     {
         _index.FinishMerging();
@@ -75,7 +78,7 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         long expected = Math.Max(0, currentRevision - _compactedRevision);
         if (_revisionsAfterCompaction < expected)
         {
-            throw new InvalidOperationException(
+            throw new StoreMismatchException(
                 $"The revision store is damaged: of the {expected} revisions after {_compactedRevision}, up to {currentRevision}, it holds {_revisionsAfterCompaction}.");
         }
 
@@ -103,11 +106,22 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
         {
             _originBlocks.Add(record.Revision);
         }
-        else if (record.RaftIndex <= appliedIndex && !IsPurgedDeletion(record) && deletedKeys?.Contains(record) != true)
+        else if (Counts(record))
         {
             Add(record);
         }
     }
+
+    /// <summary>Whether a record belongs into the index. A block of origins never does, because its Raft index is the highest.</summary>
+    public bool Counts(in RevisionRecordView record) =>
+        record.RaftIndex <= appliedIndex && !IsPurgedDeletion(record) && deletedKeys?.Contains(record) != true;
+
+    public static KeptRevision ChangeOf(in RevisionRecordView record) => new(
+        record.Revision.Main,
+        checked((int)record.Revision.Sub),
+        record.IsTombstone,
+        WriteTransaction.RecordBytes(record.Key.Length, record.ValueBytes),
+        KeyValueWire.CountsBytes(record.CreateRevision, record.Version, record.Lease));
 
     /// <summary>Removes the obsolete records that are still in the store from the index. Otherwise they would count for the quota, and could raise its alarm.</summary>
     private void CompactIndex()
@@ -127,6 +141,8 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
 
     private void Add(in RevisionRecordView record)
     {
+        RecordCount++;
+
         // Later revisions are copied from another cluster, and not visible yet.
         if (record.Revision.Sub == 0 && record.Revision.Main > _compactedRevision && record.Revision.Main <= currentRevision)
         {
@@ -138,11 +154,9 @@ internal sealed class StoreRestorer(ulong appliedIndex, long currentRevision, lo
             return;
         }
 
-        int sub = checked((int)record.Revision.Sub);
-        int size = WriteTransaction.RecordBytes(record.Key.Length, record.ValueBytes);
-        var revision = new KeptRevision(
-            record.Revision.Main, sub, record.IsTombstone, size, KeyValueWire.CountsBytes(record.CreateRevision, record.Version, record.Lease));
-        _sizeInUseBytes += size;
+        KeptRevision revision = ChangeOf(record);
+        int sub = revision.Sub;
+        _sizeInUseBytes += revision.Size;
         if (sub is > 0 and < CopiedRecordWriter.FirstCompactedDeletion && revision.Main >= scheduledCompact)
         {
             _changeCounts[revision.Main] = Math.Max(_changeCounts.GetValueOrDefault(revision.Main), sub + 1);

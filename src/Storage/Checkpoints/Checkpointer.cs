@@ -189,10 +189,26 @@ internal sealed class Checkpointer
         {
             string store = _layout.StorePath(next.Store.Number);
             next.Store.Revisions.MakeDurable(next.Range);
+            bool isFirst = _meta.Current!.CheckpointIndex is null;
+            if (isFirst)
+            {
+                // A start refuses unnamed tables that are beyond the log, so no crash may leave such tables.
+                _log.EnsureDurable(applied);
+            }
+
             CheckpointFile.Write(_disk, store, next.State, next.Range);
             _log.EnsureDurable(applied);
             WalStart start = _log.StartWithinSize(applied - Math.Min(applied, _options.CatchUpEntries), applied, Math.Min(_options.CatchUpBytes, _disk.FreeBytes(store) / FreeSpaceShare));
-            _meta.Write(_meta.Current! with { LogStart = start, CheckpointIndex = applied });
+            MetaRecord record = _meta.Current with { LogStart = start, CheckpointIndex = applied };
+            if (isFirst)
+            {
+                _meta.WriteBothSlots(record);
+            }
+            else
+            {
+                _meta.Write(record);
+            }
+
             SetCurrent(next);
             CheckpointFile.DeleteOthers(_disk, store, applied);
             _log.ReleaseBefore(start);
@@ -236,7 +252,7 @@ internal sealed class Checkpointer
         {
             hardState = hardState with { Commit = Math.Max(hardState.Commit, manifest.AppliedIndex) };
             WalStart start = _log.StartAfterSnapshot(manifest.AppliedIndex, manifest.AppliedTerm, hardState);
-            _meta.SwitchStore(_meta.Current! with
+            _meta.WriteBothSlots(_meta.Current! with
             {
                 LogStart = start,
                 CheckpointIndex = manifest.AppliedIndex,
@@ -257,6 +273,15 @@ internal sealed class Checkpointer
 
         Finish(new CheckpointPlan(next, _log.TailAddress, _log.AppendedEntries), Stopwatch.GetElapsedTime(startedAt), isReceived: true);
         Complete(ref _nextFreeing);
+    }
+
+    /// <summary>Begins the log anew after the checkpoint, because its files end before that. Call it before they are prepared for appends.</summary>
+    internal void RestartLog(RecoveredCheckpoint checkpoint, HardState hardState)
+    {
+        WalStart start = _log.StartAfterSnapshot(checkpoint.AppliedIndex, checkpoint.AppliedTerm, hardState);
+        _meta.WriteBothSlots(_meta.Current! with { LogStart = start });
+        _log.ForgetBefore(start);
+        Interlocked.Exchange(ref _logFirstIndex, start.Index + 1);
     }
 
     /// <summary>Opens the current checkpoint for sending. Returns null if it is older than the given index.</summary>

@@ -58,6 +58,7 @@ public sealed class IncomingSnapshot : IDisposable
 
     /// <summary>
     /// Reads the records of a complete snapshot before it is installed. Throws <see cref="InvalidOperationException"/> if the snapshot is not complete.
+    /// If the records do not match the tables, the snapshot is deleted, so that the next attempt reads the sender's disk again.
     /// </summary>
     public T Read<T>(Func<IRevisionStore, T> read)
     {
@@ -65,7 +66,15 @@ public sealed class IncomingSnapshot : IDisposable
         lock (_store.Gate)
         {
             _store.ThrowIfReplaced(this);
-            return read(_store.Verified);
+            try
+            {
+                return read(_store.Verified);
+            }
+            catch (StoreMismatchException)
+            {
+                _store.Discard();
+                throw;
+            }
         }
     }
 

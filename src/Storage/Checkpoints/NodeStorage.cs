@@ -20,7 +20,7 @@ namespace WebEtcd.Storage.Checkpoints;
 /// marked "Any thread", and all properties, on any thread.
 /// </para>
 /// </summary>
-public sealed class NodeStorage : IDisposable
+public sealed partial class NodeStorage : IDisposable
 {
     private static readonly TimeSpan MaxFreeSpaceAge = TimeSpan.FromSeconds(2);
 
@@ -37,6 +37,9 @@ public sealed class NodeStorage : IDisposable
     private readonly Checkpointer _checkpoints;
     private readonly SnapshotInbox _inbox;
     private readonly CachedRead<long> _freeBytes;
+    private readonly WalStart _logStart;
+    private readonly CheckpointRange? _openedRange;
+    private StorageException? _unacceptedLoss;
     private Task _runningCheckpoint = Task.CompletedTask;
     private Task _storeDeletion = Task.CompletedTask;
     private volatile bool _disposed;
@@ -61,12 +64,14 @@ public sealed class NodeStorage : IDisposable
         UnlatchedDisk = unlatched;
         DiskWaits = directory.Waits;
         _freeBytes = new CachedRead<long>(ReadFreeBytes, MaxFreeSpaceAge, patience: TimeSpan.Zero, time);
-        _meta = directory.OpenMeta(disk);
-        if (_meta.Current is null)
+        DamageMark = new DamageMark(unlatched, layout.Root);
+        if (!options.ToleratesDamagedNotes)
         {
-            layout.ThrowIfLogWithoutMeta();
+            _ = (JoinFile.Read(), DamageMark.Read(), RestoreFile.Read());
         }
 
+        _meta = directory.OpenMeta(disk);
+        OpeningRules.RequireMetaIfData(disk, layout, _meta);
         MetaRecord? meta = _meta.Current;
         if (options.GuardsAgainstEtcd)
         {
@@ -82,24 +87,27 @@ public sealed class NodeStorage : IDisposable
         var revisionLayout = RevisionLayout.For(options, meta is null ? null : (meta.StorePageBits, meta.StoreSegmentBits));
         Geometry = meta?.Geometry ?? WalGeometry.For(options.WalSegmentBytes);
         _inbox = new SnapshotInbox(disk, layout, options, storeNumber);
-        disk.CreateDirectory(store);
-        WalStart logStart = meta?.LogStart ?? WalStart.OfEmptyLog;
+        _logStart = meta?.LogStart ?? WalStart.OfNewLog();
         _segments = new WalSegments(disk, layout.Wal, Geometry, latch, reserve, observer, options.InlineBackgroundWork);
         RecoveredCheckpoint? checkpoint;
-        CheckpointRange? range;
         RefCountedStore shared;
         try
         {
-            (checkpoint, range) = ReadNamedFiles(store, meta, logStart);
-
-            // From here on, files that META does not name are deleted.
-            _meta.RewriteRecords();
-            layout.DeleteOtherStores(storeNumber);
-            CheckpointFile.DeleteOthers(disk, store, meta?.CheckpointIndex);
+            (checkpoint, _openedRange) = ReadNamedFiles(store, meta);
             var limit = new ReplayLimit(checkpoint?.AppliedIndex ?? 0, options.LogMemoryBytes);
-            _log = WriteAheadLog.Open(_segments, logStart, limit, new SyncLatency(observer, options.SlowSync, time), out LoadedLog loaded);
-            shared = new RefCountedStore(RevisionStore.Open(disk, store, revisionLayout, latch, range), storeNumber, revisionLayout, CloseStore);
-            Recovered = RecoveredState.Of(meta?.Identity, checkpoint, _log, loaded, layout.Wal);
+            _log = WriteAheadLog.Read(_segments, _logStart, limit, new SyncLatency(observer, options.SlowSync, time), out LoadedLog loaded);
+            OpeningRules.RequireFittingMeta(disk, layout, _meta, checkpoint, _log.LastIndex);
+            var end = LogEnd.Find(_segments, _logStart, isInFirstStore: storeNumber == 1, _log.Scan);
+            string lastFile = _segments.PathOf(Geometry.PageOf(_log.TailAddress));
+            Recovered = RecoveredState.Of(meta?.Identity, checkpoint, _log.HardState, loaded, end, lastFile);
+            _unacceptedLoss = end.Loss;
+            disk.CreateDirectory(store);
+            if (_unacceptedLoss is null)
+            {
+                PrepareForWrites(storeNumber);
+            }
+
+            shared = new RefCountedStore(RevisionStore.Open(disk, store, revisionLayout, latch, _openedRange), storeNumber, revisionLayout, CloseStore);
         }
         catch
         {
@@ -109,12 +117,11 @@ public sealed class NodeStorage : IDisposable
 
         Pressure = new WritePressure(time, _log.Latency);
         _revisions = new SwitchableRevisionStore(shared, options.InlineBackgroundWork ? null : Pressure);
-        StoredCheckpoint? stored = checkpoint is null ? null : new StoredCheckpoint(checkpoint, range!.Value, shared);
+        StoredCheckpoint? stored = checkpoint is null ? null : new StoredCheckpoint(checkpoint, _openedRange!.Value, shared);
         _checkpoints = new Checkpointer(options, disk, time, observer, latch, reserve, layout, _meta, _log, _revisions, stored);
         Locator = new DataLocator(directory, layout, _meta, _segments, _checkpoints);
         latch.Explain = Locator.Explain;
         Verifier = new DiskVerifier(unlatched, layout.Root, _meta, _log, _checkpoints, Locator, time);
-        DamageMark = new DamageMark(unlatched, layout.Root);
         AddressFile = new NoteFile(unlatched, new DirectoryLayout(unlatched, layout.Root), NoteFile.AddressesName, "WEA1"u8);
     }
 
@@ -168,6 +175,9 @@ public sealed class NodeStorage : IDisposable
     /// <summary>True from the time the disk was full until <see cref="ResetWasDiskFull"/>.</summary>
     public bool WasDiskFull => _reserve.WasLow;
 
+    /// <summary>True once the store has written so much that its remaining addresses must be kept for deletions and compactions.</summary>
+    public bool IsOutOfAddresses => StoreWrittenBytes >= StorageView.RefusedFromWrittenBytes;
+
     /// <summary>Index of the first entry that the log on disk keeps. Earlier entries may be dropped from the log in memory.</summary>
     public ulong LogFirstIndex => _checkpoints.LogFirstIndex;
 
@@ -196,9 +206,11 @@ public sealed class NodeStorage : IDisposable
     public JoinFile JoinFile => new(_disk, _layout);
 
     /// <summary>The <c>RestoreRecord</c> of a directory that a restore has made. Read it when the node starts.</summary>
-    public NoteFile RestoreFile => new(_disk, _layout, NoteFile.RestoreName, "WER1"u8);
+    public NoteFile RestoreFile => NoteFile.OfRestore(_disk, _layout);
 
     private WalGeometry Geometry { get; }
+
+    private long StoreWrittenBytes => _revisions.Current.Revisions.EndAddress;
 
     /// <summary>
     /// Opens a data directory, and creates it if it does not exist. Throws a <see cref="StorageException"/> with path and offset if the directory is locked,
@@ -252,7 +264,7 @@ public sealed class NodeStorage : IDisposable
 
         RefCountedStore store = _revisions.Current;
         _layout.SyncParentDirectories();
-        _meta.Create(new MetaRecord(1, identity, Geometry, WalStart.OfEmptyLog, store.Number, store.Layout.PageBits, store.Layout.SegmentBits, null));
+        _meta.Create(new MetaRecord(1, identity, Geometry, _logStart, store.Number, store.Layout.PageBits, store.Layout.SegmentBits, null));
     }
 
     /// <summary>The identity of this data directory, and the known identities of the other members' directories. Any thread.</summary>
@@ -275,7 +287,7 @@ public sealed class NodeStorage : IDisposable
     public void Append(HardState? hardState, IReadOnlyList<Entry> entries, bool sync)
     {
         ArgumentNullException.ThrowIfNull(entries);
-        RequireBootstrapped();
+        RequireWritable();
         _log.Append(hardState, entries, sync);
     }
 
@@ -284,7 +296,7 @@ public sealed class NodeStorage : IDisposable
     public long Enqueue(HardState? hardState, IReadOnlyList<Entry> entries)
     {
         ArgumentNullException.ThrowIfNull(entries);
-        RequireBootstrapped();
+        RequireWritable();
         return _log.Enqueue(hardState, entries);
     }
 
@@ -299,7 +311,7 @@ public sealed class NodeStorage : IDisposable
     /// <exception cref="DiskFullException">The disk has no space for it. The last checkpoint stays valid.</exception>
     public Task CheckpointAsync(ulong appliedIndex, ulong appliedTerm, long revision, ReadOnlyMemory<byte> tables)
     {
-        RequireBootstrapped();
+        RequireWritable();
         _latch.ThrowIfFailed();
         if (!_runningCheckpoint.IsCompleted)
         {
@@ -336,7 +348,7 @@ public sealed class NodeStorage : IDisposable
     public IncomingSnapshot ReceiveSnapshot(SnapshotManifest manifest, Func<IRevisionVisitor>? createVisitor = null)
     {
         ArgumentNullException.ThrowIfNull(manifest);
-        RequireBootstrapped();
+        RequireWritable();
         _latch.ThrowIfFailed();
         return _inbox.Receive(manifest, createVisitor);
     }
@@ -349,7 +361,7 @@ public sealed class NodeStorage : IDisposable
     public void InstallSnapshot(IncomingSnapshot snapshot, HardState hardState)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
-        RequireBootstrapped();
+        RequireWritable();
         WaitForCheckpoint();
         _latch.ThrowIfFailed();
         SnapshotManifest manifest = snapshot.Manifest;
@@ -402,6 +414,7 @@ public sealed class NodeStorage : IDisposable
             VerificationFailure = Verifier.Failure ?? "",
             DataDirectory = _options.DataDirectory,
             DiskFreeBytes = _options.InlineBackgroundWork ? ReadFreeBytes() : _freeBytes.Value,
+            StoreWrittenBytes = StoreWrittenBytes,
             LongestWait = longestWait,
             AwaitedPath = awaitedPath,
         };
@@ -433,20 +446,6 @@ public sealed class NodeStorage : IDisposable
         _storeDeletion.Wait();
         _reserve.Dispose();
         _directory.Dispose();
-    }
-
-    /// <summary>Checks that the log files which META names exist, and reads the checkpoint.</summary>
-    private (RecoveredCheckpoint? Checkpoint, CheckpointRange? Range) ReadNamedFiles(string store, MetaRecord? meta, WalStart logStart)
-    {
-        try
-        {
-            _segments.RequireContiguous(Geometry.SegmentOf(logStart.Position.Address));
-            return meta?.CheckpointIndex is { } appliedIndex ? CheckpointFile.Read(_disk, store, appliedIndex) : (null, null);
-        }
-        catch (StorageException e)
-        {
-            throw _meta.ExplainMissingFile(e);
-        }
     }
 
     /// <summary>Lets a running checkpoint end as soon as possible, because the caller waits for it.</summary>
@@ -505,6 +504,12 @@ public sealed class NodeStorage : IDisposable
         {
             _latch.Set(e);
         }
+    }
+
+    private void RequireWritable()
+    {
+        RequireBootstrapped();
+        ThrowIfLogLost();
     }
 
     private void RequireBootstrapped()

@@ -18,8 +18,17 @@ public sealed class RecoveredState
     /// <summary>The commit index as it was written. After an incomplete batch it can be beyond the last entry.</summary>
     public required ulong WrittenCommit { get; init; }
 
-    /// <summary>Null if the log ended with a complete record, followed by zeros.</summary>
+    /// <summary>Null unless a crash has interrupted the last write.</summary>
     public DiscardedLogEnd? DiscardedLogEnd { get; init; }
+
+    /// <summary>
+    /// Names the file of the log that is cut or missing, so that acknowledged entries may be lost; null if there is none.
+    /// Nothing can be appended before <see cref="NodeStorage.AcceptLogLoss"/>.
+    /// </summary>
+    public StorageException? LogLoss { get; init; }
+
+    /// <summary>Index of the last entry of the log.</summary>
+    public ulong LastIndex { get; private init; }
 
     /// <summary>Null if there is no checkpoint yet. Then all entries since the start of the log must be applied.</summary>
     public required RecoveredCheckpoint? Checkpoint { get; init; }
@@ -41,18 +50,24 @@ public sealed class RecoveredState
     /// <summary>Call this when the log in memory has the entries. This object lives as long as the node, and they may take more than 100 MB.</summary>
     public void ReleaseEntries() => _entries = null;
 
-    /// <exception cref="StorageException">The log ends before the checkpoint.</exception>
-    internal static RecoveredState Of(NodeIdentity? identity, RecoveredCheckpoint? checkpoint, WriteAheadLog log, LoadedLog loaded, string logDirectory)
+    /// <exception cref="StorageException">The log ends before the checkpoint, and no <see cref="LogLoss"/> explains that.</exception>
+    internal static RecoveredState Of(NodeIdentity? identity, RecoveredCheckpoint? checkpoint, HardState hardState, LoadedLog loaded, LogEnd end, string lastFile)
     {
         (ulong startIndex, ulong startTerm, IReadOnlyList<Entry> entries) = loaded;
         ulong last = startIndex + (ulong)entries.Count;
         ulong applied = checkpoint?.AppliedIndex ?? 0;
         if (applied > last)
         {
-            throw new StorageException($"the log ends at entry {last}, before the checkpoint's entry {applied}", logDirectory);
+            if (end.Loss is null)
+            {
+                throw new StorageException($"the log ends at entry {last}, before the checkpoint's entry {applied}", lastFile);
+            }
+
+            // The checkpoint has all that is left of the log.
+            (startIndex, startTerm, entries, last) = (applied, checkpoint!.AppliedTerm, [], applied);
+            hardState = hardState.Term < startTerm ? new HardState(startTerm, 0, applied) : hardState;
         }
 
-        HardState hardState = log.HardState;
         return new RecoveredState
         {
             Identity = identity,
@@ -60,7 +75,9 @@ public sealed class RecoveredState
             // The last batch may be incomplete. Missing entries were never acknowledged here, and the leader sends the commit index again.
             HardState = hardState with { Commit = Math.Clamp(hardState.Commit, applied, last) },
             WrittenCommit = hardState.Commit,
-            DiscardedLogEnd = log.DiscardedEnd,
+            DiscardedLogEnd = end.Discarded,
+            LogLoss = end.Loss,
+            LastIndex = last,
             Checkpoint = checkpoint,
             LogStartIndex = startIndex,
             LogStartTerm = startTerm,

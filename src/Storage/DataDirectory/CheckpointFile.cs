@@ -65,7 +65,7 @@ internal static class CheckpointFile
         string path = PathOf(directory, appliedIndex);
         if (DeniedAccess.IsMissing(disk, path))
         {
-            throw new StorageException("the checkpoint's tables are missing", path);
+            throw new StorageException("the checkpoint's tables are missing, or META, which names them, is from another time or directory", path);
         }
 
         byte[] bytes;
@@ -127,6 +127,11 @@ internal static class CheckpointFile
             }
         }
     }
+
+    /// <summary>The highest applied index among the complete files of a directory; null if it has none.</summary>
+    internal static ulong? FindNewest(IEnumerable<string> names) => names
+        .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
+        .Max(name => ulong.TryParse(name.AsSpan(Prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out ulong index) ? index : (ulong?)null);
 
     private static StorageException WrongChecksum(string path) =>
         StorageException.Damage("the checkpoint's tables are damaged: their checksum does not match", path, 0);

@@ -18,8 +18,9 @@ public sealed class DamagedDirectory : IDisposable
         _lock = disk.Lock(_layout.LockFile);
         try
         {
-            JoinNote = new JoinFile(disk, _layout).Read();
-            Mark = new DamageMark(disk, dataDirectory).Read();
+            JoinNote = new JoinFile(disk, _layout).TryRead(out StorageException? joinProblem);
+            Mark = new DamageMark(disk, dataDirectory).TryRead(out StorageException? markProblem);
+            AreNotesKnown = joinProblem is null && markProblem is null;
             using var meta = new MetaFile(disk, _layout.Member);
             Identity = meta.Current?.Identity;
             Identities = meta.Identities;
@@ -35,6 +36,9 @@ public sealed class DamagedDirectory : IDisposable
 
     public DirectoryIdentities Identities { get; } = DirectoryIdentities.None;
 
+    /// <summary>False if <see cref="JoinNote"/> or <see cref="Mark"/> could not be read. Either may forbid a replacement.</summary>
+    public bool AreNotesKnown { get; }
+
     /// <summary>The content of <see cref="JoinFile"/>.</summary>
     public ReadOnlyMemory<byte> JoinNote { get; }
 
@@ -49,14 +53,20 @@ public sealed class DamagedDirectory : IDisposable
 /// <summary>The note that damage or another history has stopped a member. It keeps the next start from serving that data. Thread-safe.</summary>
 public sealed class DamageMark
 {
+    private const string Memory = "whether it has stopped because of damage or on another timeline than its leader, and serves that data again. "
+        + "Run 'webetcd doctor' with this data directory and the other members first";
+
     private readonly NoteFile _file;
     private readonly Lock _gate = new();
 
     /// <param name="disk">The disk without the latch of the storage, which the damage has set.</param>
-    internal DamageMark(IDisk disk, string root) => _file = new NoteFile(disk, new DirectoryLayout(disk, root), NoteFile.DamageName, "WEX1"u8);
+    internal DamageMark(IDisk disk, string root) => _file = new NoteFile(disk, new DirectoryLayout(disk, root), NoteFile.DamageName, "WEX1"u8, Memory);
 
-    /// <summary>Returns no bytes without a mark.</summary>
+    /// <inheritdoc cref="NoteFile.Read"/>
     public byte[] Read() => _file.Read();
+
+    /// <inheritdoc cref="NoteFile.TryRead"/>
+    public byte[] TryRead(out StorageException? problem) => _file.TryRead(out problem);
 
     /// <summary>Returns false if the disk refuses the mark.</summary>
     public bool TryWrite(ReadOnlySpan<byte> damage)

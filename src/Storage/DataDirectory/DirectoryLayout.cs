@@ -45,14 +45,8 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
         || ScratchFiles.IsScratch(name)
         || IsStore(name);
 
-    /// <summary>Throws if there is a log but no META, without which the log cannot be read.</summary>
-    internal void ThrowIfLogWithoutMeta()
-    {
-        if (LogDirectory.HoldsLog(disk.List(Wal)))
-        {
-            throw new StorageException("is missing, although the directory holds a log: the data directory is incomplete", Path.Combine(Member, MetaFile.Name));
-        }
-    }
+    /// <summary>The paths of all stores, whether META names them or not.</summary>
+    internal IEnumerable<string> ListStores() => disk.List(Member).Where(IsStore).Select(name => Path.Combine(Member, name));
 
     internal void Create()
     {

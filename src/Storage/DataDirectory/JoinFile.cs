@@ -3,18 +3,20 @@ using WebEtcd.Storage.Disk;
 namespace WebEtcd.Storage.DataDirectory;
 
 /// <summary>
-/// The file in which --join keeps its notes, also before the directory belongs to a member. Losing the notes is as safe as losing an empty
-/// directory.
+/// The file in which --join keeps its notes, also before the directory belongs to a member. Every start notes there what
+/// it has learned about copies and forced clusters.
 /// </summary>
 public sealed class JoinFile : NoteFile
 {
     internal const string Name = ScratchFiles.Prefix + "join";
+    private const string Memory = "whether it is a copy, was removed or was forced out, and whether --force-new-cluster was used already. "
+        + "Remove that flag first, and make sure that no other process runs as this member";
 
     private readonly IDisk _disk;
     private readonly DirectoryLayout _layout;
 
     internal JoinFile(IDisk disk, DirectoryLayout layout)
-        : base(disk, layout, Name, "WEJ1"u8)
+        : base(disk, layout, Name, "WEJ1"u8, Memory)
     {
         _disk = disk;
         _layout = layout;

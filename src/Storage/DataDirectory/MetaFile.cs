@@ -51,9 +51,9 @@ internal sealed class MetaFile : IDisposable
     /// <summary>The identities of data directories. May be read on any thread.</summary>
     internal DirectoryIdentities Identities => Volatile.Read(ref _identities).Identities;
 
-    private string FilePath => Path.Combine(_directory, Name);
+    internal string FilePath => Path.Combine(_directory, Name);
 
-    /// <summary>Offset of a damaged slot, which may have contained the newest record; null if no slot is damaged.</summary>
+    /// <summary>Offset of a slot without a valid record, which may have contained the newest one; null if both are valid.</summary>
     internal long? DamagedAt { get; private set; }
 
     /// <summary>Creates the file and makes it durable.</summary>
@@ -122,10 +122,10 @@ internal sealed class MetaFile : IDisposable
     }
 
     /// <summary>
-    /// Switches to another store by writing the record into both slots. If the older slot still named the old store, and the newer slot were damaged later,
-    /// an old store that was empty would look valid, because an empty store has no files that could be missing.
+    /// For the first checkpoint of a store. If the older slot still named no checkpoint, and the newer slot were damaged later, that empty state
+    /// would look valid, because it has no files that could be missing.
     /// </summary>
-    internal void SwitchStore(MetaRecord next)
+    internal void WriteBothSlots(MetaRecord next)
     {
         Write(next);
         Write(Current!);
@@ -167,8 +167,11 @@ internal sealed class MetaFile : IDisposable
     internal void Verify(IDisk disk)
     {
         byte[] slots = new byte[4 * SlotBytes];
+        bool hasTwoRecords;
+        bool hasIdentities;
         lock (_gate)
         {
+            (hasTwoRecords, hasIdentities) = (Current!.Generation > 1, _identities.Generation > 0);
             using var file = new UncachedFile(disk, FilePath);
             file.Read(0, slots);
         }
@@ -178,7 +181,7 @@ internal sealed class MetaFile : IDisposable
             bool isRecord = offset < 2 * SlotBytes;
             ReadOnlySpan<byte> slot = slots.AsSpan(offset, isRecord ? MetaRecord.Bytes : IdentityRecord.Bytes);
             bool isValid = isRecord ? MetaRecord.Decode(slot, FilePath, offset) is not null : IdentityRecord.Decode(slot) is not null;
-            if (!isValid && slot.ContainsAnyExcept((byte)0))
+            if (!isValid && ((isRecord ? hasTwoRecords : hasIdentities) || slot.ContainsAnyExcept((byte)0)))
             {
                 throw StorageException.Damage("the record is damaged: its checksum does not match", FilePath, offset);
             }
@@ -203,7 +206,7 @@ internal sealed class MetaFile : IDisposable
             var record = MetaRecord.Decode(slot, FilePath, i * SlotBytes);
             if (record is null)
             {
-                DamagedAt = slot.AsSpan().IndexOfAnyExcept((byte)0) < 0 ? DamagedAt : i * SlotBytes;
+                DamagedAt = i * SlotBytes;
                 continue;
             }
 

@@ -22,18 +22,30 @@ public class NoteFile
     private readonly DirectoryLayout _layout;
     private readonly string _path;
     private readonly byte[] _magic;
+    private readonly string? _memory;
 
-    internal NoteFile(IDisk disk, DirectoryLayout layout, string name, ReadOnlySpan<byte> magic)
+    /// <param name="memory">What the member forgets without this note; null if a damaged file may count as missing.</param>
+    internal NoteFile(IDisk disk, DirectoryLayout layout, string name, ReadOnlySpan<byte> magic, string? memory = null)
     {
+        _memory = memory;
         _disk = disk;
         _layout = layout;
         _path = Path.Combine(layout.Member, name);
         _magic = magic.ToArray();
     }
 
-    /// <summary>Returns no bytes if the file is missing or damaged.</summary>
-    public byte[] Read()
+    /// <summary>The note that a restore has made the directory.</summary>
+    internal static NoteFile OfRestore(IDisk disk, DirectoryLayout layout) =>
+        new(disk, layout, RestoreName, "WER1"u8, "that it was restored, and from which backup");
+
+    /// <summary>Returns no bytes if the file is missing.</summary>
+    /// <exception cref="StorageException">The file is damaged, and the member must not forget it. That proves nothing about the data.</exception>
+    public byte[] Read() => TryRead(out StorageException? problem) is var content && problem is null ? content : throw problem;
+
+    /// <summary>As <see cref="Read"/>, for a caller that only describes the directory. A damaged file gives no bytes.</summary>
+    public byte[] TryRead(out StorageException? problem)
     {
+        problem = null;
         if (!_disk.FileExists(_path))
         {
             return [];
@@ -46,6 +58,14 @@ public class NoteFile
         bool isValid = file.Read(0, bytes) >= HeaderBytes
             && bytes.AsSpan(4).StartsWith(_magic)
             && BinaryPrimitives.ReadUInt32LittleEndian(bytes) == Crc32C.Compute(bytes.AsSpan(4));
+        if (!isValid && _memory is not null)
+        {
+            // The file is synced before it gets its name, so no crash leaves it like this.
+            string reason = "this note cannot be read: its checksum does not match. Put an intact copy of it back. "
+                + $"If you delete it instead, the member starts, but forgets {_memory}";
+            problem = new StorageException(reason, _path) { HasNextStep = true };
+        }
+
         return isValid ? bytes[HeaderBytes..] : [];
     }
 

@@ -56,7 +56,7 @@ internal sealed class ChecksumScan(RevisionDevice device, RevisionLayout layout,
         space.Pin(part.Begin);
         try
         {
-            return device.TryReadOutline(part.Segment, outline);
+            return device.TryReadOutline(part, outline);
         }
         finally
         {

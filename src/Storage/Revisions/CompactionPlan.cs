@@ -143,7 +143,7 @@ internal sealed class CompactionPlan : ILogRecordVisitor
                 return false;
             }
 
-            _isOutline = part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline);
+            _isOutline = device.TryReadOutline(part, outline);
             if (_isOutline)
             {
                 outline.Read(part, visitor);

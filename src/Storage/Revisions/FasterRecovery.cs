@@ -50,7 +50,7 @@ internal static class FasterRecovery
         });
         try
         {
-            device.BeginRecovery(from.End, wholeFrom, OnLoadedPage);
+            device.BeginRecovery(from, wholeFrom, OnLoadedPage);
             if (from.End > CheckpointRange.FirstAddress)
             {
                 store.Recover(default, SingleCheckpointManager.Token, undoNextVersion: false);

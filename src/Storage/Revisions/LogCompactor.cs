@@ -15,7 +15,7 @@ internal sealed class LogCompactor(
 
     private volatile CompactionPlan? _paused;
 
-    /// <summary>True if the last run has stopped for lack of disk space. The next run continues it.</summary>
+    /// <summary>True if the last run has stopped for lack of disk space or of addresses. The next run continues it.</summary>
     internal bool IsPaused => _paused is not null;
 
     /// <param name="end">The log must be on disk up to this address. Later records stay.</param>
@@ -49,7 +49,7 @@ internal sealed class LogCompactor(
 
             // Live records are copied before their old space is freed. If the disk has little space, continue after the next checkpoint has freed space.
             bool isShortOfSpace = (parts.Length > 0 || plan.DeletionsToCopy.Count > 0) && device.FreeBytes < MinFreeSteps * stepBytes;
-            if (isShortOfSpace && begin > space.FreedUntil)
+            if ((isShortOfSpace && begin > space.FreedUntil) || log.TailAddress >= AddressLimits.OfCompactions)
             {
                 _paused = plan;
                 break;

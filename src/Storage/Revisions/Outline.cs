@@ -48,18 +48,29 @@ internal sealed class Outline
     }
 
     /// <summary>
-    /// Whether the log file ends with the record with which this outline ends. It does not if the files of another member were copied over those of this one. The
-    /// record contains a checksum of its value.
+    /// Whether this outline has all records of a part that reaches the end of the log file. It lacks some if it was made of a file with a hole, which
+    /// may have been repaired since. And the file must end with the same record, which contains a checksum of its value. It does not if the files of
+    /// another member were copied over those of this one.
     /// </summary>
-    internal bool IsOf(IDiskFile log)
+    internal bool Describes(IDiskFile log, FilePart part, RevisionLayout layout)
     {
-        int last = HeaderBytes;
+        bool IsWithoutHole(long from, long to) => to <= from || layout.IsPadding(from, to);
+
+        int last = _length;
+        long covered = part.Begin;
         for (int position = HeaderBytes; position < _length; position = EndOf(position))
         {
+            long address = part.FileAddress + OffsetAt(position);
+            if (!IsWithoutHole(covered, address))
+            {
+                return false;
+            }
+
+            covered = Math.Max(covered, address + LogRecord.SizeOf(LogRecord.ValueBytesOf(RecordAt(position).Bytes)));
             last = position;
         }
 
-        if (last == _length)
+        if (last == _length || !IsWithoutHole(covered, part.End))
         {
             return false;
         }

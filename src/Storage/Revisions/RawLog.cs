@@ -14,7 +14,7 @@ internal static class RawLog
 {
     /// <summary>
     /// Passes the records between two addresses of one file to a visitor. Throws a <see cref="StorageException"/> with path and offset unless the range is a
-    /// sequence of complete records.
+    /// sequence of complete records. Zeros anywhere but in the unused end of a page are lost records.
     /// </summary>
     internal static void Read(IDiskFile file, long begin, long end, RevisionLayout layout, ILogRecordVisitor visitor)
     {
@@ -46,21 +46,19 @@ internal static class RawLog
     internal static void ReadPage(string path, long address, ReadOnlySpan<byte> page, RevisionLayout layout, ILogRecordVisitor visitor)
     {
         long pageOffset = layout.OffsetInFile(address);
-
-        // A page is begun for a record, so zeros alone are a lost write.
-        if (page.Length == layout.PageBytes && !page.ContainsAnyExcept((byte)0))
-        {
-            throw StorageException.Damage("the page has lost its records: it holds only zeros", path, pageOffset);
-        }
-
         int offset = 0;
         while (offset < page.Length)
         {
             ReadOnlySpan<byte> remaining = page[offset..];
             if (remaining.Length >= sizeof(ulong) && BinaryPrimitives.ReadUInt64LittleEndian(remaining) == 0)
             {
-                offset += sizeof(ulong);
-                continue;
+                bool isPadding = layout.IsPadding(address + offset, address + page.Length) && !remaining.ContainsAnyExcept((byte)0);
+                if (isPadding)
+                {
+                    return;
+                }
+
+                throw StorageException.Damage(RecordChecker.OnlyZeros, path, pageOffset + offset);
             }
 
             if (!LogRecord.TryRead(remaining, out LogRecord record))

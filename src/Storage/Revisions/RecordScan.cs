@@ -22,7 +22,7 @@ internal sealed class RecordScan(RevisionDevice device, RevisionReader reader, R
         var outline = new Outline();
         foreach (FilePart part in layout.FileParts(begin, end))
         {
-            _isOutline = part.ReachesEndOfFile && device.TryReadOutline(part.Segment, outline);
+            _isOutline = device.TryReadOutline(part, outline);
             if (_isOutline)
             {
                 outline.Read(part, this);

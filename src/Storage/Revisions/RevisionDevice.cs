@@ -35,6 +35,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     private volatile ArrivingFiles? _arriving;
     private volatile Action<long, Span<byte>>? _onLoadedPage;
     private long _readLimit = long.MaxValue;
+    private CheckpointRange _recovered;
     private long _outlinedUntil;
     private (int Segment, Outline? Outline) _lastOutline = (-1, null);
     private int _firstSegment;
@@ -63,6 +64,9 @@ internal sealed class RevisionDevice : StorageDeviceBase
 
     internal OutlineFiles Outlines { get; }
 
+    /// <summary>Whether an outline has stood in for its file. Only a start reads this, before other threads use the store.</summary>
+    internal bool HasUsedOutlines { get; private set; }
+
     /// <summary>First address that still uses disk space.</summary>
     internal long FirstKeptAddress => Math.Max((long)Volatile.Read(ref _firstSegment) << _layout.SegmentBits, Volatile.Read(ref _firstKeptAddress));
 
@@ -75,10 +79,11 @@ internal sealed class RevisionDevice : StorageDeviceBase
     /// <paramref name="wholeFrom"/> are read from outlines, where these exist: FasterKV must neither keep such pages in memory nor write them.
     /// </summary>
     /// <param name="onLoadedPage">Gets the address and the bytes of each page before FasterKV does. An exception ends the recovery.</param>
-    internal void BeginRecovery(long endAddress, long wholeFrom, Action<long, Span<byte>> onLoadedPage)
+    internal void BeginRecovery(CheckpointRange range, long wholeFrom, Action<long, Span<byte>> onLoadedPage)
     {
+        _recovered = range;
         _onLoadedPage = onLoadedPage;
-        Volatile.Write(ref _readLimit, endAddress);
+        Volatile.Write(ref _readLimit, range.End);
         Volatile.Write(ref _outlinedUntil, wholeFrom);
     }
 
@@ -97,9 +102,16 @@ internal sealed class RevisionDevice : StorageDeviceBase
         }
     }
 
-    /// <summary>Returns false if the outline of a file is missing or was made of another file.</summary>
-    internal bool TryReadOutline(int segment, Outline target) =>
-        _files.TryGetValue(segment, out RevisionFile? file) && Outlines.TryRead(segment, target) && target.IsOf(file.File);
+    /// <summary>Returns false if the file of a part is not complete, or if its outline is missing or does not describe it.</summary>
+    internal bool TryReadOutline(FilePart part, Outline target)
+    {
+        bool isUsable = part.ReachesEndOfFile
+            && _files.TryGetValue(part.Segment, out RevisionFile? file)
+            && Outlines.TryRead(part.Segment, target)
+            && target.Describes(file.File, part, _layout);
+        HasUsedOutlines |= isUsable;
+        return isUsable;
+    }
 
     /// <summary>The file of a checkpoint. Throws if it is missing.</summary>
     internal IDiskFile FileOf(int segment) => _files.TryGetValue(segment, out RevisionFile? file) ? file.File : throw new StorageException("a file of the revision store is missing", PathOf(segment));
@@ -424,7 +436,8 @@ internal sealed class RevisionDevice : StorageDeviceBase
         if (_lastOutline.Segment != segment)
         {
             Outline outline = _lastOutline.Outline ?? new Outline();
-            _lastOutline = (segment, TryReadOutline(segment, outline) ? outline : null);
+            long begin = Math.Max(_recovered.Begin, (long)segment << _layout.SegmentBits);
+            _lastOutline = (segment, TryReadOutline(_layout.FileParts(begin, _recovered.End).FirstOrDefault(), outline) ? outline : null);
         }
 
         return _lastOutline.Outline;

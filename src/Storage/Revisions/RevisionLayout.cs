@@ -40,6 +40,10 @@ internal readonly record struct RevisionLayout(int PageBits, int SegmentBits, in
     /// <summary>The first address after the page of an address.</summary>
     internal long PageEnd(long address) => ((address >> PageBits) + 1) << PageBits;
 
+    /// <summary>Whether a range without records can be the unused end of a page, into which the next record did not fit.</summary>
+    /// <remarks>A part can be one byte longer than <see cref="MaxPartBytes"/>. The next record proves nothing, since it may be lost too.</remarks>
+    internal bool IsPadding(long begin, long end) => end == PageEnd(begin) && end - begin < LogRecord.SizeOf(MaxPartBytes + 1);
+
     internal long OffsetInFile(long address) => address & ((1L << SegmentBits) - 1);
 
     /// <summary>Splits a range of the log at the borders of its files.</summary>

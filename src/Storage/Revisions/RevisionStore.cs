@@ -79,6 +79,12 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     public bool IsCompactionPaused => _compactor.IsPaused;
 
+    /// <summary>The address after the last record.</summary>
+    internal long EndAddress => _store.Log.TailAddress;
+
+    /// <inheritdoc cref="RevisionDevice.HasUsedOutlines"/>
+    internal bool HasUsedOutlines => _device.HasUsedOutlines;
+
     /// <summary>Opens the store with the content of a checkpoint. Without a checkpoint, existing files are deleted and the store is empty.</summary>
     /// <param name="arriving">Set while the files of the checkpoint arrive from another member. Then this method waits for them.</param>
     internal static RevisionStore Open(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange? range, ArrivingFiles? arriving = null)
@@ -334,6 +340,12 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch.ThrowIfFailed();
     }
 
+    /// <inheritdoc cref="SpaceReclaimer.FreeBeforeOpened"/>
+    internal void FreeBeforeOpened() => _space.FreeBeforeOpened();
+
+    /// <summary>The next scan makes them again.</summary>
+    internal void DeleteOutlines() => _device.Outlines.DeleteOthers(static _ => false);
+
     /// <inheritdoc cref="SpaceReclaimer.FreeBefore"/>
     internal void FreeBefore(CheckpointRange range, Func<bool> isCheckpointDue) => _space.FreeBefore(range, isCheckpointDue);
 
@@ -461,6 +473,12 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
             session.CompletePending(wait: true);
         }
 
+        // Clients are refused long before. A standby copies whatever its source has accepted.
+        if (written.Address >= AddressLimits.OfRecords(_layout))
+        {
+            _latch.Set(new StorageException("the revision store has used up its addresses. Restore a backup, which begins them anew", _device.Directory));
+        }
+
         _addresses.GrowFor(RecordCount);
         _addresses.Add(key, written.Address, LogRecord.SizeOf(value.Length));
     }
@@ -478,7 +496,7 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         _latch.ThrowIfFailed();
         try
         {
-            // The index leads only to the headers of records, which are never zero.
+            // The index leads only to the headers of records, so zeros are no padding here.
             if (bytes is [0, 0, 0, 0, 0, 0, 0, 0, ..])
             {
                 throw _device.DamageAt(address, RecordChecker.OnlyZeros);

@@ -20,17 +20,16 @@ internal sealed class SpaceReclaimer
     private long _freedUntil;
     private long _lastEnd;
 
-    /// <summary>Frees the space before the checkpoint with which the store was opened.</summary>
     /// <param name="interrupt">When it is set, the rest is freed at once.</param>
     internal SpaceReclaimer(RevisionDevice device, CheckpointRange opened, PauseInterrupt interrupt)
     {
         _device = device;
         _interrupt = interrupt;
         _lastEnd = opened.End;
+        _freedUntil = opened.Begin;
 
         // The pause is fixed, so it needs no signal of the node's writes.
         _pacer = new Pacer(new WritePressure(TimeProvider.System), PacingOptions.OfMachine.Freeing, interrupt);
-        FreeUnpinned(opened.Begin);
     }
 
     internal long FreedUntil => Volatile.Read(ref _freedUntil);
@@ -56,6 +55,9 @@ internal sealed class SpaceReclaimer
             Volatile.Write(ref _firstPinned, _pins.DefaultIfEmpty(long.MaxValue).Min());
         }
     }
+
+    /// <summary>Frees the space before the checkpoint with which the store was opened. Call it once that checkpoint is known to fit the files.</summary>
+    internal void FreeBeforeOpened() => FreeUnpinned(before: 0);
 
     /// <summary>Frees the space that a durable checkpoint does not need. Called by the thread that wrote the checkpoint.</summary>
     /// <param name="isCheckpointDue">If it is true, most of the space is left to the call after the next checkpoint.</param>

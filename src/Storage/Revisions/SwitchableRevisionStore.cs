@@ -143,12 +143,8 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
 
     public void DropReplaced()
     {
-        lock (_compactionGate)
-        {
-            RefCountedStore? replaced = _replaced;
-            _replaced = null;
-            replaced?.LeaveReplaced();
-        }
+        LeaveReplaced();
+        _current.Revisions.FreeBeforeOpened();
     }
 
     /// <summary>Replaces the underlying store. Waits for a running compaction. No record may be appended during the switch.</summary>
@@ -167,8 +163,18 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
     /// <summary>Releases the stores. Call it after the last use.</summary>
     internal void Close()
     {
-        DropReplaced();
+        LeaveReplaced();
         _current.Leave();
+    }
+
+    private void LeaveReplaced()
+    {
+        lock (_compactionGate)
+        {
+            RefCountedStore? replaced = _replaced;
+            _replaced = null;
+            replaced?.LeaveReplaced();
+        }
     }
 
     private static bool TryRead(RefCountedStore store, Revision revision, out RevisionRecord record)
@@ -214,7 +220,8 @@ internal sealed class RefCountedStore(RevisionStore revisions, int number, Revis
     private int _users = 1;
     private volatile bool _isReplaced;
 
-    internal RevisionStore Revisions { get; } = revisions;
+    /// <summary>Only a start sets it, before other threads use the store.</summary>
+    internal RevisionStore Revisions { get; set; } = revisions;
 
     internal int Number { get; } = number;
 

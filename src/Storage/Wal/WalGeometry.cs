@@ -51,5 +51,6 @@ internal readonly record struct WalPosition(long Address, uint PreviousCrc, ulon
 /// <param name="Term">Term of the entry at <paramref name="Index"/>.</param>
 internal readonly record struct WalStart(WalPosition Position, HardState HardState, ulong Index, ulong Term)
 {
-    internal static readonly WalStart OfEmptyLog = new(WalPosition.Start, default, 0, 0);
+    /// <summary>The chain of checksums begins with a random number, so that the log of another directory does not continue this start.</summary>
+    internal static WalStart OfNewLog() => new(WalPosition.Start with { PreviousCrc = (uint)Random.Shared.NextInt64(1, 1L << 32) }, default, 0, 0);
 }

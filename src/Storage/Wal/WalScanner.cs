@@ -16,6 +16,7 @@ internal readonly record struct WalScanResult(WalPosition End, bool HasIncomplet
 internal sealed class WalScanner
 {
     private readonly IWalPages _pages;
+    private readonly WalPosition _begin;
     private readonly long _endPage;
     private readonly WalGeometry _geometry;
     private readonly Action<WalRecord> _onRecord;
@@ -26,8 +27,9 @@ internal sealed class WalScanner
     private WalPosition _recordStart;
     private long _loadedPage = -1;
 
-    private WalScanner(IWalPages pages, Action<WalRecord> onRecord)
+    private WalScanner(IWalPages pages, WalPosition begin, Action<WalRecord> onRecord)
     {
+        _begin = begin;
         _pages = pages;
         _endPage = pages.EndPage;
         _geometry = pages.Geometry;
@@ -56,7 +58,7 @@ internal sealed class WalScanner
     /// Passes every complete record from <paramref name="begin"/> on to the callback, in order. Throws <see cref="StorageException"/> for damage.
     /// </summary>
     internal static WalScanResult Scan(IWalPages pages, WalPosition begin, Action<WalRecord> onRecord) =>
-        new WalScanner(pages, onRecord).Run(begin);
+        new WalScanner(pages, begin, onRecord).Run(begin);
 
     private WalScanResult Run(WalPosition position)
     {
@@ -64,7 +66,7 @@ internal sealed class WalScanner
         {
             LoadPage(_geometry.PageOf(position.Address));
             int offset = _geometry.OffsetInPage(position.Address);
-            switch (Classify(_page, offset, out int length))
+            switch (ClassifyAt(position.Address, _page, out int length))
             {
                 case RecordState.Valid:
                     position = AcceptFrame(position, _page.AsSpan(offset + WalFrame.PrefixBytes, length));
@@ -133,6 +135,14 @@ internal sealed class WalScanner
         }
     }
 
+    /// <summary>A record within which the last file ends is incomplete, also if it ends within a sector. The caller of the scan finds that cut.</summary>
+    private RecordState ClassifyAt(long address, ReadOnlySpan<byte> page, out int length)
+    {
+        RecordState state = Classify(page, _geometry.OffsetInPage(address), out length);
+        bool isCut = state == RecordState.Corrupt && address + WalFrame.PrefixBytes + Math.Max(length, sizeof(int)) > _pages.EndAddress;
+        return isCut ? RecordState.Incomplete : state;
+    }
+
     private static RecordState Classify(ReadOnlySpan<byte> page, int offset, out int length)
     {
         length = 0;
@@ -188,7 +198,7 @@ internal sealed class WalScanner
         }
 
         _pages.Read(next, _nextPage);
-        RecordState state = Classify(_nextPage, 0, out int length);
+        RecordState state = ClassifyAt(next << _geometry.PageBits, _nextPage, out int length);
         if (state == RecordState.OtherFormat)
         {
             throw OtherFormat(next << _geometry.PageBits);
@@ -215,7 +225,9 @@ internal sealed class WalScanner
         WalFrame.Fields fields = WalFrame.Decode(frame);
         if (fields.Lsn != position.NextLsn || fields.PreviousCrc != position.PreviousCrc)
         {
-            throw Damage(position.Address, $"record {fields.Lsn} does not continue record {position.NextLsn - 1}");
+            throw Damage(position.Address, position == _begin
+                ? "the log does not begin as META says, so one of the two files is from another data directory"
+                : $"record {fields.Lsn} does not continue record {position.NextLsn - 1}");
         }
 
         _unprovenRecords.Enqueue((fields.Lsn, position.Address));
@@ -278,6 +290,9 @@ internal interface IWalPages
 
     /// <summary>Number of the page after the last page.</summary>
     long EndPage { get; }
+
+    /// <summary>The address after the last byte of the last file.</summary>
+    long EndAddress => EndPage << Geometry.PageBits;
 
     /// <summary>Reads a page. Bytes after the end of a file are zeros.</summary>
     void Read(long page, Span<byte> buffer);

@@ -32,11 +32,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
         _preparer = new SegmentPreparer(this, reserve, observer, inlineBackground);
         foreach (string name in disk.List(directory))
         {
-            if (name is SpareName or UnfinishedSpareName)
-            {
-                disk.Delete(PathOf(name));
-            }
-            else if (NumberedName.TryParse(name, Prefix, out int number))
+            if (NumberedName.TryParse(name, Prefix, out int number))
             {
                 IDiskFile file = disk.Open(PathOf(name), DiskOpenMode.Existing);
                 _segments.Add(number, new WalSegment(number, file, Math.Min(file.Length, geometry.SegmentBytes)));
@@ -48,7 +44,9 @@ internal sealed class WalSegments : IWalPages, IDisposable
 
     public WalGeometry Geometry { get; }
 
-    public long EndPage
+    public long EndPage => (EndAddress + Geometry.PageBytes - 1) >> Geometry.PageBits;
+
+    public long EndAddress
     {
         get
         {
@@ -60,8 +58,7 @@ internal sealed class WalSegments : IWalPages, IDisposable
                 }
 
                 WalSegment last = _segments.Values.Last();
-                long start = (long)last.Number << Geometry.SegmentBits;
-                return (start + Math.Min(last.File.Length, Geometry.SegmentBytes) + Geometry.PageBytes - 1) >> Geometry.PageBits;
+                return ((long)last.Number << Geometry.SegmentBits) + Math.Min(last.File.Length, Geometry.SegmentBytes);
             }
         }
     }
@@ -198,18 +195,13 @@ internal sealed class WalSegments : IWalPages, IDisposable
         }
     }
 
-    /// <summary>Describes what follows the last complete record; null if only zeros do. Call it before <see cref="EndAt"/>.</summary>
-    internal DiscardedLogEnd? DescribeEnd(WalScanResult scan)
+    /// <summary>A crash may have left them incomplete.</summary>
+    internal void DeleteSpares()
     {
-        long end = scan.End.Address;
-        if (_segments.Values.LastOrDefault(segment => segment.File.Length > 0) is { } last && IsCutShort(last, scan))
+        foreach (string name in Disk.List(Directory).Where(name => name is SpareName or UnfinishedSpareName))
         {
-            return new DiscardedLogEnd(last.File.Path, last.File.Length, IsCutShort: true);
+            Disk.Delete(PathOf(name));
         }
-
-        return scan.HasIncompleteWrite
-            ? new DiscardedLogEnd(PathOf(NameOf(Geometry.SegmentOf(end))), Geometry.OffsetInSegment(end), IsCutShort: false)
-            : null;
     }
 
     /// <summary>
@@ -300,25 +292,6 @@ internal sealed class WalSegments : IWalPages, IDisposable
         segment.DurableLength = Math.Max(length, segment.ZeroedUntil);
     }
 
-    private bool IsCutShort(WalSegment segment, WalScanResult scan)
-    {
-        long length = segment.File.Length;
-        if (length >= Geometry.SegmentBytes)
-        {
-            return false;
-        }
-
-        // Earlier releases could end a file with the unused part of its last record's sector.
-        long endAddress = ((long)segment.Number << Geometry.SegmentBits) + length;
-        if (!scan.HasIncompleteWrite && scan.End.Address < endAddress && length % WalGeometry.SectorBytes == 0)
-        {
-            return false;
-        }
-
-        Span<byte> sector = stackalloc byte[WalGeometry.SectorBytes];
-        return length < sector.Length || sector[..segment.File.Read(length - sector.Length, sector)].ContainsAnyExcept((byte)0);
-    }
-
     private WalSegment EnterSegment(int number)
     {
         lock (_gate)
@@ -389,9 +362,3 @@ internal sealed class WalSegment(int number, IDiskFile file, long zeroedUntil)
 
     internal bool IsDirty { get; set; }
 }
-
-/// <summary>The end of a log that a start could not use.</summary>
-/// <param name="IsCutShort">
-/// True if the file ends within its records, so acknowledged entries may be missing. False for an incomplete write, as a crash leaves it.
-/// </param>
-public sealed record DiscardedLogEnd(string Path, long Offset, bool IsCutShort);

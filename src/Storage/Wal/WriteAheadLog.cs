@@ -68,28 +68,33 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>Bytes of the entries after the checkpoint that the log had when it was opened.</summary>
     internal long ReplayedBytes { get; private init; }
 
-    internal DiscardedLogEnd? DiscardedEnd { get; private init; }
+    /// <summary>Where the reading of the log has ended.</summary>
+    internal WalScanResult Scan { get; private init; }
 
-    /// <summary>Reads a log and opens it for appending.</summary>
-    internal static WriteAheadLog Open(WalSegments segments, WalStart start, ReplayLimit limit, SyncLatency latency, out LoadedLog loaded)
+    /// <summary>Reads a log, and changes no file. Call <see cref="PrepareForAppends"/> before the first append.</summary>
+    internal static WriteAheadLog Read(WalSegments segments, WalStart start, ReplayLimit limit, SyncLatency latency, out LoadedLog loaded)
     {
-        segments.RetireBefore(segments.Geometry.SegmentOf(start.Position.Address));
         segments.DropPageCache();
         var contents = new WalContents(segments.Geometry, start);
         var replay = new WalReplay(segments, contents, limit);
         WalScanResult result = WalScanner.Scan(segments, start.Position, replay.OnRecord);
-        DiscardedLogEnd? discarded = segments.DescribeEnd(result);
-        segments.RewriteRange(result.FirstUnprovenAddress, result.End.Address);
-        segments.EndAt(result.End.Address, result.HasIncompleteWrite);
-
         loaded = replay.Finish();
         return new WriteAheadLog(segments, contents, result.End, latency)
         {
             _tailAddress = result.End.Address,
             _openedAt = result.End.Address,
-            DiscardedEnd = discarded,
+            Scan = result,
             ReplayedBytes = loaded.Entries.Where(entry => entry.Index > limit.CheckpointIndex).Sum(EntryStore.BytesOf),
         };
+    }
+
+    /// <summary>Makes the records that were read durable, and removes the segments before their start and the bytes after their end.</summary>
+    internal void PrepareForAppends(WalStart start)
+    {
+        _segments.DeleteSpares();
+        _segments.RetireBefore(_geometry.SegmentOf(start.Position.Address));
+        _segments.RewriteRange(Math.Max(Scan.FirstUnprovenAddress, start.Position.Address), Scan.End.Address);
+        _segments.EndAt(Scan.End.Address, Scan.HasIncompleteWrite);
     }
 
     /// <summary>Describes all segments, oldest first. It uses neither the disk nor a lock. Any thread.</summary>
@@ -253,12 +258,17 @@ internal sealed class WriteAheadLog : IDisposable
     /// <summary>Starts the log again at a new start. Call it after META names that start. Earlier segments are released.</summary>
     internal void RestartAt(WalStart start)
     {
+        ForgetBefore(start);
+        _segments.RetireBefore(_geometry.SegmentOf(start.Position.Address));
+    }
+
+    /// <summary>As <see cref="RestartAt"/>, but changes no file.</summary>
+    internal void ForgetBefore(WalStart start)
+    {
         lock (_contentsGate)
         {
             _contents.RestartAt(start);
         }
-
-        _segments.RetireBefore(_geometry.SegmentOf(start.Position.Address));
     }
 
     internal HardState HardState

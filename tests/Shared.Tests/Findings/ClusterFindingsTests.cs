@@ -122,6 +122,17 @@ public sealed class ClusterFindingsTests
         Assert.Empty(ClusterFindings.Of(Views.Cluster(1).With(1, member => member with { Store = member.Store with { SizeInUseBytes = 81, QuotaBytes = 0 } })));
     }
 
+    [Theory]
+    [InlineData((64L << 40) - 1, null)]
+    [InlineData(64L << 40, FindingLevel.Warning)]
+    [InlineData((120L << 40) - 1, FindingLevel.Warning)]
+    [InlineData(120L << 40, FindingLevel.Error)]
+    public void A_store_that_has_used_half_of_its_addresses_is_a_finding(long writtenBytes, FindingLevel? level)
+    {
+        ClusterView view = Views.Cluster(1).With(1, member => member with { Storage = member.Storage with { StoreWrittenBytes = writtenBytes } });
+        Assert.Equal(level, ClusterFindings.Of(view).SingleOrDefault(finding => finding.Code == FindingCodes.AddressesRunOut)?.Level);
+    }
+
     [Fact]
     public void A_nearly_full_disk_is_a_finding()
     {

@@ -55,7 +55,7 @@ public sealed class FindingCodesTests
             "member-lists: member-lists-differ",
             "members: member-unreachable no-quorum",
             "notifications: notification-failed",
-            "space: disk-nearly-full key-memory-nearly-full no-space store-nearly-full",
+            "space: addresses-run-out disk-nearly-full key-memory-nearly-full no-space store-nearly-full",
             "writes: disk-hangs write-flood writes-slow",
         ],
         s_codes.SelectMany(code => code.Checks, (code, check) => (Check: check, code.Name))

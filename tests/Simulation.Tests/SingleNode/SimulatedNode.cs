@@ -54,15 +54,17 @@ internal sealed class SimulatedNode : IAsyncDisposable
     public Task StopRequested => _lifetime.Stopped.Task;
 
     /// <summary>Recovers and starts a node. Exceptions of the disk pass through.</summary>
-    public static async Task<SimulatedNode> StartAsync(IDisk disk)
+    public static Task<SimulatedNode> StartAsync(IDisk disk, params string[] flags) => StartAsync(disk, flags, Shrink);
+
+    public static async Task<SimulatedNode> StartAsync(IDisk disk, string[] flags, Func<Storage.StorageOptions, Storage.StorageOptions> adjustStorage)
     {
-        NodeOptions options = NodeOptionsParser.Parse(["--data-dir", DataDirectory], new Dictionary<string, string?>()).Options!;
+        NodeOptions options = NodeOptionsParser.Parse(["--data-dir", DataDirectory, .. flags], new Dictionary<string, string?>()).Options!;
         var lifetime = new Lifetime();
         var failStop = new FailStop(lifetime, NullLogger<FailStop>.Instance);
         NodeRuntime runtime = await Task.Run(
             () => NodeRuntime.Open(
                 options,
-                new NodeEnvironment(disk, TimeProvider.System, static (_, _) => new NoPeers()) { AdjustStorage = Shrink },
+                new NodeEnvironment(disk, TimeProvider.System, static (_, _) => new NoPeers()) { AdjustStorage = adjustStorage },
                 _ => ClusterStart.Found(options),
                 failStop,
                 NullLoggerFactory.Instance)).WaitAsync(Patience);
@@ -91,7 +93,7 @@ internal sealed class SimulatedNode : IAsyncDisposable
     }
 
     /// <summary>Repeats a read that timed out: the node shares the processors with all other tests.</summary>
-    private async Task<RangeResponse> ReadAllAsync()
+    public async Task<RangeResponse> ReadAllAsync()
     {
         while (true)
         {

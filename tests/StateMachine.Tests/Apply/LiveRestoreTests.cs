@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Lease;
+using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Tests.Watch;
 using WebEtcd.StateMachine.Watch;
 using static WebEtcd.StateMachine.Tests.TestMachine;
@@ -143,7 +144,7 @@ public sealed class LiveRestoreTests
         Assert.Throws<InvalidOperationException>(() => Follower.Restore(new TestMachine().Machine.SerializeTables(), 0, 0));
         _leader.Put("x");
         _leader.Grant(77);
-        Assert.Throws<InvalidOperationException>(() => Follower.Restore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, 0));
+        Assert.Throws<StoreMismatchException>(() => Follower.Restore(_leader.Machine.SerializeTables(), _leader.Machine.AppliedIndex, 0));
         Assert.Equal(before, Follower.SerializeTables());
         Assert.Equal("1", _follower.Value("a"));
     }

@@ -4,6 +4,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Membership;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.StateMachine.Membership;
+using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Testing.State;
 using static WebEtcd.StateMachine.Tests.TestMachine;
 
@@ -54,7 +55,7 @@ public sealed class RestoreWithoutRoomTests
     [Fact]
     public void Missing_revisions_are_found_before_anything_is_dropped()
     {
-        Assert.Throws<InvalidOperationException>(() => Prepare(_follower.Store, maxIndexBytes: 0));
+        Assert.Throws<StoreMismatchException>(() => Prepare(_follower.Store, maxIndexBytes: 0));
         Assert.Equal("1", _follower.Value("old"));
     }
 
@@ -73,7 +74,7 @@ public sealed class RestoreWithoutRoomTests
     {
         PreparedRestore prepared = Prepare(_leader.Store, maxIndexBytes: 0);
         _follower.Store.ReplaceBy(new MemoryRevisionStore());
-        Assert.Throws<InvalidOperationException>(() => Follower.Restore(prepared, 0));
+        Assert.Throws<StoreMismatchException>(() => Follower.Restore(prepared, 0));
         Assert.Equal(EtcdErrors.Stopped, _follower.RangeError("k1"));
         Assert.Equal(EtcdErrors.Stopped, _follower.RangeError("k", "l"));
     }

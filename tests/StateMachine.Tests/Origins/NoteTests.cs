@@ -1,6 +1,7 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Testing.State;
 
 namespace WebEtcd.StateMachine.Tests.Origins;
@@ -67,7 +68,7 @@ public sealed class NoteTests
 
         // Without records, the restore stops where it reads the new notes.
         _noted.Store.ReplaceBy(new MemoryRevisionStore());
-        Assert.Throws<InvalidOperationException>(() => machine.Restore(prepared, 0));
+        Assert.Throws<StoreMismatchException>(() => machine.Restore(prepared, 0));
         Assert.Equal(0, IndexSize.NoteBytesOf(machine));
     }
 

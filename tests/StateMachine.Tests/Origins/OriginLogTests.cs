@@ -168,6 +168,19 @@ public sealed class OriginLogTests
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
+    public void A_start_counts_the_blocks_that_its_store_lacks()
+    {
+        Fill(5000);
+        _machine.Restart();
+        Assert.Equal(0, _machine.Machine.MissingOriginBlocks);
+
+        _machine.Store.Compact(record => OriginRecords.IsOriginBlock(record) && OriginRecords.NumberOf(record) == 0, () => false);
+        _machine.Restart();
+        Assert.Equal(1, _machine.Machine.MissingOriginBlocks);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void A_release_without_origins_passes_over_the_records_of_blocks()
     {
         Fill(5000);

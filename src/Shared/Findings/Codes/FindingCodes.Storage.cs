@@ -53,9 +53,16 @@ public static partial class FindingCodes
         HiddenBy = ["no-space"],
     };
 
+    public static FindingCode AddressesRunOut { get; } = new(
+        "addresses-run-out", FindingTopic.Storage, FindingScope.Member,
+        "A member's store has written half of the 128 TiB that it can address.")
+    {
+        Checks = [CheckNames.Space],
+    };
+
     public static FindingCode LogCutShort { get; } = new(
         "log-cut-short", FindingTopic.Storage, FindingScope.ThisMember,
-        "At startup, the member found that the end of its WAL was missing.");
+        "The member was forced to start although its WAL was cut or missing.");
 
     public static FindingCode DataDamaged { get; } = new(
         "data-damaged", FindingTopic.Storage, FindingScope.Member,
