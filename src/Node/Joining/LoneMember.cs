@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Protos;
@@ -71,7 +72,7 @@ internal sealed record LoneMember(NodeIdentity Identity, bool IsOnlyFounder, boo
             return true;
         }
 
-        InternalRaftRequest request = InternalRaftRequest.Parser.ParseFrom(entry.Data.Span);
+        InternalRaftRequest request = EntryPayload.Decode(entry.Data);
         return !entry.Data.IsEmpty && login?.Explains(request) != true && request is not (
             { ClusterMemberAttrSet: not null } or { ClusterVersionSet: not null } or { Compaction: not null } or { Range: not null }
             or { Alarm.Action: AlarmRequest.Types.AlarmAction.Get }

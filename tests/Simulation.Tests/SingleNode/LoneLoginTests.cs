@@ -27,7 +27,7 @@ public sealed class LoneLoginTests
     public static MatrixTheoryData<int, bool> StartsAndEnds { get; } = new([1, 2, 3, 4, 5], [true, false]);
 
     public static MatrixTheoryData<string, bool> WritesAndEnds { get; } =
-        new(["key", "lease", "user", "role", "permission", "password", "no password"], [true, false]);
+        new(["key", "deep transaction", "lease", "user", "role", "permission", "password", "no password"], [true, false]);
 
     [Theory]
     [MemberData(nameof(StartsAndEnds))]
@@ -48,6 +48,12 @@ public sealed class LoneLoginTests
         InternalRaftRequest other = kind switch
         {
             "key" => new() { Put = new() { Key = key } },
+            "deep transaction" => new()
+            {
+                Txn = Enumerable.Range(0, 60).Aggregate(
+                    new TxnRequest { Success = { new RequestOp { RequestPut = new() { Key = key } } } },
+                    (txn, _) => new() { Success = { new RequestOp { RequestTxn = txn } } }),
+            },
             "lease" => new() { LeaseGrant = new() { ID = 1, TTL = 3600 } },
             "user" => new() { AuthUserAdd = new() { Name = "ann", HashedPassword = HashOf(Password) } },
             "role" => new() { AuthRoleAdd = new() { Name = "readers" } },
