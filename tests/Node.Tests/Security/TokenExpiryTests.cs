@@ -100,10 +100,12 @@ public sealed class TokenExpiryTests
         Assert.Null(Find(node));
         Assert.Equal(EtcdErrors.InvalidAuthToken, await node.PutAsync("a", token.Caller()));
         await Assert.ThrowsAsync<EtcdException>(() => node.LoginAsync("root", token.Secret));
+        await node.Auth.DisableAsync(new AuthDisableRequest(), await node.LoginAsync("root", "rpw"));
+        Assert.Null(await node.PutAsync("a", token.Caller()));
 
         static string NameIn(JsonElement line) =>
             line.TryGetProperty("expired_token", out JsonElement name) ? $"{line.GetProperty("token_user")}/{name}" : "";
-        Assert.Equal(["", "", "root/deploy", "root/deploy"], (await audited.LinesAsync()).TakeLast(4).Select(NameIn));
+        Assert.Equal(["", "", "root/deploy", "root/deploy", "", "", ""], (await audited.LinesAsync()).TakeLast(7).Select(NameIn));
         Assert.DoesNotContain(token.Secret, await audited.TextAsync(), StringComparison.Ordinal);
     }
 
