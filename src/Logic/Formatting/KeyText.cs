@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Unicode;
 using WebEtcd.Shared.Values;
@@ -18,6 +19,10 @@ internal static class KeyText
     /// <summary>The text of a long key can be parsed as long as the caller keeps this array.</summary>
     public static string Format(byte[]? key) =>
         key is not { Length: > LongKeys.MaxWholeBytes } ? Whole(key) : Around(key, LongKeys.Remember(key));
+
+    /// <summary>For keys of the index, which lists share with it. A long one is hashed once, not for each row and render.</summary>
+    public static string FormatShared(ReadOnlyMemory<byte> key) =>
+        MemoryMarshal.TryGetArray(key, out ArraySegment<byte> part) && part.Count == part.Array!.Length ? Format(part.Array) : Format(key.Span);
 
     /// <summary>The text after the last slash that has one, for the name of a file.</summary>
     public static string LastPart(ReadOnlySpan<byte> key)

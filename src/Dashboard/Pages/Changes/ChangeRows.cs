@@ -117,7 +117,7 @@ internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnl
             return $"{Units.Plural(deleted.Length, "key", "keys")}{Place("from", deleted)}{Place("to", written)}";
         }
 
-        return changes is [var only] ? KeyText.Format(only.Key.Span) : Units.Plural(changes.Count, "key", "keys") + Place("in", changes);
+        return changes is [var only] ? KeyText.FormatShared(only.Key) : Units.Plural(changes.Count, "key", "keys") + Place("in", changes);
     }
 
     private static string Place(string word, IReadOnlyList<RecordedChange> changes) => FolderOf(changes) is { Length: > 0 } folder ? $" {word} {folder}" : "";

@@ -93,11 +93,11 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
     }
 
     private static RecordedChange[] FirstOfEachKey(IEnumerable<RecordedChange> listed) =>
-        [.. listed.DistinctBy(change => KeyText.Format(change.Key.Span))];
+        [.. listed.DistinctBy(change => KeyText.FormatShared(change.Key))];
 
     private static RecentChange[] RowsOf(RecordedChange[] shown, IReadOnlyDictionary<ChangePlace, ChangeDetail> details)
     {
-        string[] names = [.. shown.Select(change => EdgeSpaces.InName(change.Key.Span))];
+        string[] names = [.. shown.Select(change => EdgeSpaces.InName(KeyText.FormatShared(change.Key)))];
         return [.. shown.Select((change, i) => new RecentChange(change, names[i], KeyParts.Of(names[i], names), Shorten(change)))];
 
         ChangeDetail? Shorten(RecordedChange change) =>
