@@ -1,0 +1,136 @@
+using System.Diagnostics;
+using System.Net.WebSockets;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using WebEtcd.Shared.Protos;
+using WebEtcd.SystemTests.Client;
+using WebEtcd.SystemTests.Harness;
+using WebEtcd.SystemTests.Memory;
+using WebEtcd.Testing;
+
+namespace WebEtcd.SystemTests.Crowds;
+
+/// <summary>No crowd of requests ends or stalls a node with the smallest memory limit.</summary>
+public sealed class EntranceTests : ClusterTest
+{
+    /// <summary>A regular expression for the names of the entrances that the complete test crowds.</summary>
+    private const string FilterVariable = "WEBETCD_ENTRANCES";
+
+    private const string Sample = @"^(/v3/kv/txn|etcdserverpb\.KV/Txn|listChangesOfKey|replaceInKeys|searchFolder|ClusterEvents|/ui)$";
+
+    /// <summary>Longer than a request waits for its admission, then for its turn, and then for the memory of its response.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
+
+    private static readonly Dictionary<string, Dictionary<string, CrowdRequest[]>> Cases = new()
+    {
+        ["REST"] = HttpCases.Rest,
+        ["gateway"] = RpcCases.Gateway,
+        ["gRPC"] = RpcCases.Grpc,
+        ["hub"] = HttpCases.Hub,
+        ["pages"] = HttpCases.Pages,
+    };
+
+    public static TheoryData<string> Apis => [.. Cases.Keys];
+
+    [Fact]
+    public async Task A_sample_is_crowded_and_each_entrance_has_a_case()
+    {
+        ClusterMember member = await StartNodeAsync();
+        HttpClient http = member.Process.Http;
+        Assert.Equal((await Entrances.OfRestAsync(http)).Order(), HttpCases.Rest.Keys.Order());
+        Assert.Equal((await Entrances.OfGatewayAsync(http)).Order(), RpcCases.Gateway.Keys.Order());
+        Assert.Equal((await Entrances.OfGrpcAsync(http)).Order(), RpcCases.Grpc.Keys.Order());
+        Assert.Equal(Entrances.OfHub().Order(), HttpCases.Hub.Keys.Order());
+        Assert.Equal(Entrances.OfPages().Order(), HttpCases.Pages.Keys.Order());
+
+        await CrowdAsync(member, Cases.Values.SelectMany(static api => api), Sample, sizes: [200]);
+    }
+
+    [Theory]
+    [MemberData(nameof(Apis))]
+    public async Task Every_entrance_is_crowded(string api) =>
+        await CrowdAsync(await StartNodeAsync(), Cases[api], Environment.GetEnvironmentVariable(FilterVariable) ?? "", sizes: [1, 8, 200]);
+
+    private static async Task CrowdAsync(ClusterMember member, IEnumerable<KeyValuePair<string, CrowdRequest[]>> cases, string filter, int[] sizes)
+    {
+        using HttpClient setup = NewClient(member);
+        (Visitor stranger, Visitor user, string rootToken) = await CrowdedNode.PrepareAsync(member.Process, setup);
+        using EtcdClient other = new(member.Process.Ports.ClientUrl) { Token = rootToken };
+        ulong term = (await other.StatusAsync(Patience.Long)).Value.RaftTerm;
+        List<string> faults = [];
+        foreach (CrowdRequest request in cases.Where(entrance => Regex.IsMatch(entrance.Key, filter)).SelectMany(static entrance => entrance.Value))
+        {
+            foreach ((Visitor visitor, int size) in new[] { stranger, user }.SelectMany(_ => sizes, static (visitor, size) => (visitor, size)))
+            {
+                string name = $"{size} times {request}, as {visitor.Name}";
+                faults.AddRange((await CrowdAsync(member, other, request, visitor, size, name)).Select(fault => $"{name}: {fault}"));
+                Assert.True(member.Process.IsRunning, $"The node has ended after {name}.\n{string.Join('\n', faults)}");
+            }
+        }
+
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
+        Assert.Equal(term, (await other.StatusAsync(Patience.Long)).Value.RaftTerm);
+        await MemberMetrics.UntilReleasedAsync(member);
+        await MemberMetrics.UntilAsync(member, "webetcd_value_requests_", static requests => requests == 0);
+    }
+
+    /// <summary>Returns what went wrong.</summary>
+    private static async Task<IEnumerable<string>> CrowdAsync(
+        ClusterMember member, EtcdClient other, CrowdRequest request, Visitor visitor, int size, string name)
+    {
+        using CancellationTokenSource deadline = new(Deadline);
+        var clock = Stopwatch.StartNew();
+        Task<(string Text, bool IsFault)[]> crowd = Task.WhenAll(Enumerable.Range(0, size).Select(async _ =>
+        {
+            // Each has a connection of its own.
+            using HttpClient http = NewClient(member);
+            try
+            {
+                return (await request.SendAsync(http, visitor, deadline.Token), false);
+            }
+            catch (Exception error) when (error is HttpRequestException or IOException or InvalidDataException or OperationCanceledException or WebSocketException)
+            {
+                return (error.GetBaseException().Message, true);
+            }
+        }));
+
+        HashSet<string> faults = [];
+        TimeSpan slowest = default;
+        do
+        {
+            TimeSpan before = clock.Elapsed;
+            faults.UnionWith(await PutAndRenewAsync(other));
+            slowest = TimeSpan.FromTicks(Math.Max(slowest.Ticks, (clock.Elapsed - before).Ticks));
+        }
+        while (await Task.WhenAny(crowd, Task.Delay(100)) != crowd);
+
+        (string Text, bool IsFault)[] outcomes = await crowd;
+        string counts = string.Join(", ", outcomes.CountBy(static outcome => outcome.Text).Select(static count => $"{count.Value} × {count.Key}"));
+        Tell($"{name}: {counts}; {clock.Elapsed.TotalSeconds:F1} s, slowest put and renewal {slowest.TotalSeconds:F1} s");
+        return faults.Union(outcomes.Where(static outcome => outcome.IsFault).Select(static outcome => outcome.Text));
+    }
+
+    private static async Task<IEnumerable<string>> PutAndRenewAsync(EtcdClient client)
+    {
+        Answer<PutResponse> put = await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("other") }, Patience.Long);
+        Answer<LeaseKeepAliveResponse> renewal = await client.CallAsync(
+            "etcdserverpb.Lease/LeaseKeepAlive", new LeaseKeepAliveRequest { ID = CrowdedNode.Lease }, LeaseKeepAliveResponse.Parser, Patience.Long);
+        return new[] { put.IsOk ? null : $"a put got {put}", renewal.IsOk ? null : $"a renewal got {renewal}" }.OfType<string>();
+    }
+
+    private static HttpClient NewClient(ClusterMember member) =>
+        new(new SocketsHttpHandler { UseProxy = false, UseCookies = false, AllowAutoRedirect = false, Expect100ContinueTimeout = Deadline })
+        {
+            BaseAddress = member.Process.Http.BaseAddress,
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
+
+    private async Task<ClusterMember> StartNodeAsync()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no memory limit");
+        ServerCluster cluster = Prepare(new ClusterOptions { Size = 1 });
+        cluster.Members[0].OwnFlags = ["--memory-limit=256MiB", "--auth-token-ttl=7200"];
+        await cluster.StartAsync();
+        return cluster.Members[0];
+    }
+}
