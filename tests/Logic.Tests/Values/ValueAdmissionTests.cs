@@ -141,8 +141,15 @@ public sealed class ValueAdmissionTests : IDisposable
         }
 
         // A nested read leaves the repetition to the outer one.
-        Assert.Equal("built", await ValueAdmission.ReadAsync(() => ValueAdmission.ReadAsync(Read, Call), Call).Soon());
-        Assert.Equal(expectedReads, reads);
+        int outerReads = 0;
+        Task<string> ReadOuter()
+        {
+            outerReads++;
+            return ValueAdmission.ReadAsync(Read, Call);
+        }
+
+        Assert.Equal("built", await ValueAdmission.ReadAsync(ReadOuter, Call).Soon());
+        Assert.Equal((expectedReads, expectedReads), (reads, outerReads));
     }
 
     [Fact]

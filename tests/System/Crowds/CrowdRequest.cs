@@ -67,7 +67,10 @@ internal sealed record HttpCall(string Method, string Target, byte[]? Body = nul
         }
 
         string reason = await response.Content.ReadAsStringAsync(cancellation);
-        bool isClear = response.StatusCode != HttpStatusCode.InternalServerError && (reason.Length > 0 || Method == "HEAD");
+
+        // As in etcd, each refusal of a lock or an election has the code Unknown, and so status 500.
+        bool hasFailed = response.StatusCode == HttpStatusCode.InternalServerError && !reason.Contains("\"code\":2", StringComparison.Ordinal);
+        bool isClear = !hasFailed && (reason.Length > 0 || Method == "HEAD");
         return isClear ? $"{(int)response.StatusCode}" : throw new InvalidDataException($"{(int)response.StatusCode} {reason[..Math.Min(200, reason.Length)]}");
     }
 }

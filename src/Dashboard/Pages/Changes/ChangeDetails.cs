@@ -19,7 +19,14 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
 
     private Dictionary<ChangePlace, ChangeDetail> _known = [];
 
+    /// <summary>All rows share one admission, so that a list waits at most once.</summary>
     public async Task<IReadOnlyDictionary<ChangePlace, ChangeDetail>> ReadAsync(IEnumerable<RecordedChange> changes, long compacted, CallContext call)
+    {
+        RecordedChange[] rows = [.. changes];
+        return _known = await ValueAdmission.ReadAsync(() => ReadRowsAsync(rows, compacted, call), call);
+    }
+
+    private async Task<Dictionary<ChangePlace, ChangeDetail>> ReadRowsAsync(RecordedChange[] changes, long compacted, CallContext call)
     {
         Dictionary<ChangePlace, ChangeDetail> details = [];
         long bytesRead = 0;
@@ -38,12 +45,12 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
             }
             else if (bytesRead <= MaxBytes && (isComparable || format is not null))
             {
-                (details[change.Place], int bytes) = await ValueAdmission.ReadAsync(() => ReadOneAsync(change, compacted, isComparable, call), call);
+                (details[change.Place], int bytes) = await ReadOneAsync(change, compacted, isComparable, call);
                 bytesRead += bytes;
             }
         }
 
-        return _known = details;
+        return details;
     }
 
     private async Task<(ChangeDetail Detail, int Bytes)> ReadOneAsync(RecordedChange change, long compacted, bool isComparable, CallContext call)

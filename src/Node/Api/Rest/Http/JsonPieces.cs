@@ -80,8 +80,9 @@ internal sealed class JsonPieces(HttpContext http, int status, string? contentTy
     public async Task EndAsync()
     {
         this.Write("\n"u8);
-        await CountAsync();
-        if (_hasStarted || _longStrings.Count > 0)
+
+        // The serializer has flushed at its end, so the response is counted and has no unsent long string.
+        if (_hasStarted)
         {
             await SendWrittenAsync();
             return;
