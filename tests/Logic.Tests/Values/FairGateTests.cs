@@ -15,7 +15,7 @@ public sealed class FairGateTests
     {
         FairGate gate = new("searches", static () => 1, _time);
         Seat seat = await gate.EnterAsync(CallOf("a"));
-        Dictionary<Task<Seat>, char> waiting = "aaabbc".ToDictionary(name => gate.EnterAsync(CallOf(name.ToString())).AsTask());
+        var waiting = "aaabbc".ToDictionary(name => gate.EnterAsync(CallOf(name.ToString())).AsTask());
         string order = "";
         while (waiting.Count > 0)
         {
