@@ -49,7 +49,14 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
     /// <summary>Reads the first difference between two revisions of each key.</summary>
     /// <param name="comparisons">The keys, with the revisions to compare. Revision 0 stands for no value.</param>
     /// <returns>The differences, in the order of the keys; null for equal values, and for keys that were not read because of <see cref="MaxBytes"/>.</returns>
-    public async Task<IReadOnlyList<DiffBrief?>> BriefAsync(IEnumerable<(ReadOnlyMemory<byte> Key, long Before, long After)> comparisons, CallContext call)
+    public Task<IReadOnlyList<DiffBrief?>> BriefAsync(IEnumerable<(ReadOnlyMemory<byte> Key, long Before, long After)> comparisons, CallContext call)
+    {
+        // All keys share one admission, so that a list waits at most once.
+        (ReadOnlyMemory<byte>, long, long)[] all = [.. comparisons];
+        return ValueAdmission.ReadAsync(() => ReadBriefsAsync(all, call), call);
+    }
+
+    private async Task<IReadOnlyList<DiffBrief?>> ReadBriefsAsync((ReadOnlyMemory<byte>, long, long)[] comparisons, CallContext call)
     {
         List<DiffBrief?> briefs = [];
         long bytesRead = 0;
@@ -61,7 +68,7 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
                 continue;
             }
 
-            (DiffBrief? brief, int bytes) = await ValueAdmission.ReadAsync(() => ReadBriefAsync(key, earlier, later, call), call);
+            (DiffBrief? brief, int bytes) = await ReadBriefAsync(key, earlier, later, call);
             bytesRead += bytes;
             briefs.Add(brief);
         }
