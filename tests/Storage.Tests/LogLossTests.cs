@@ -100,6 +100,42 @@ public sealed class LogLossTests
         Assert.Equal(9, AssertLoss(log, isDamage: fate != "missing"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_store_without_a_checkpoint_shows_that_the_log_had_records_and_stays_until_the_loss_is_accepted(bool isMissing)
+    {
+        using (var node = new StoredMachine(_disk))
+        {
+            node.Put(400);
+        }
+
+        Assert.NotEmpty(_disk.Named("rev.log."));
+        string[] logs = [.. _disk.Named("raft.wal.")];
+        byte[] cut = _disk.Contents(logs[0])[..2050];
+        Array.ForEach(logs, log => _disk.Put(log, null));
+        if (!isMissing)
+        {
+            _disk.Put(logs[0], cut);
+        }
+
+        Assert.Equal(isMissing, AssertLoss(logs[0], isDamage: !isMissing) == 0);
+    }
+
+    [Fact]
+    public void A_log_that_ends_before_its_checkpoint_can_be_forced()
+    {
+        using (var node = new StoredMachine(_disk))
+        {
+            node.Put(3);
+            node.Checkpoint();
+        }
+
+        string log = Log;
+        _disk.Put(log, null);
+        Assert.Equal(3, AssertLoss(log, isDamage: false));
+    }
+
     [Fact]
     public void A_cut_segment_before_the_start_does_not_count()
     {
@@ -120,7 +156,7 @@ public sealed class LogLossTests
     /// <summary>Returns the number of keys that a forced start has.</summary>
     private long AssertLoss(string path, bool isDamage)
     {
-        string[] Describe() => [.. _disk.DescribeData().Where(file => !file.Contains("rev.log.", StringComparison.Ordinal))];
+        string[] Describe() => [.. _disk.DescribeData()];
         string[] before = Describe();
         using (var node = new StoredMachine(_disk))
         {

@@ -186,7 +186,11 @@ public sealed class VerificationTests : IDisposable
         Assert.Null(verifier.Damage);
         Assert.False(verifier.IsSoundSince(0));
         Assert.NotEmpty(storage.View().VerificationFailure);
-        Assert.Null(StorageException.FindDamage(Assert.Throws<StorageException>(() => Open(CopyWithout(file)))));
+        Assert.Null(StorageException.FindDamage(Assert.Throws<StorageException>(() =>
+        {
+            using NodeStorage incomplete = Open(CopyWithout(file));
+            incomplete.ThrowIfLogLost();
+        })));
 
         disk.Rename(file + ".away", file);
         _clock.Advance(TimeSpan.FromMinutes(1));

@@ -37,6 +37,11 @@ public sealed partial class NodeStorage
             _checkpoints.RestartLog(Recovered.Checkpoint!, Recovered.HardState);
         }
 
+        if (_openedRange is null)
+        {
+            _revisions.Current.Revisions.DeleteKeptFiles();
+        }
+
         PrepareForWrites(_revisions.Current.Number);
         _unacceptedLoss = null;
     }

@@ -97,17 +97,19 @@ public sealed partial class NodeStorage : IDisposable
             var limit = new ReplayLimit(checkpoint?.AppliedIndex ?? 0, options.LogMemoryBytes);
             _log = WriteAheadLog.Read(_segments, _logStart, limit, new SyncLatency(observer, options.SlowSync, time), out LoadedLog loaded);
             OpeningRules.RequireFittingMeta(disk, layout, _meta, checkpoint, _log.LastIndex);
-            var end = LogEnd.Find(_segments, _logStart, isInFirstStore: storeNumber == 1, _log.Scan);
+            bool hasLooseRecords = checkpoint is null && disk.DirectoryExists(store) && disk.List(store).Any(RevisionDevice.IsLogFile);
+            var end = LogEnd.Find(_segments, _logStart, isInFirstStore: storeNumber == 1, hasLooseRecords, _log.Scan);
             string lastFile = _segments.PathOf(Geometry.PageOf(_log.TailAddress));
             Recovered = RecoveredState.Of(meta?.Identity, checkpoint, _log.HardState, loaded, end, lastFile);
-            _unacceptedLoss = end.Loss;
+            _unacceptedLoss = Recovered.LogLoss;
             disk.CreateDirectory(store);
             if (_unacceptedLoss is null)
             {
                 PrepareForWrites(storeNumber);
             }
 
-            shared = new RefCountedStore(RevisionStore.Open(disk, store, revisionLayout, latch, _openedRange), storeNumber, revisionLayout, CloseStore);
+            var revisions = RevisionStore.Open(disk, store, revisionLayout, latch, _openedRange, keepsFiles: _unacceptedLoss is not null);
+            shared = new RefCountedStore(revisions, storeNumber, revisionLayout, CloseStore);
         }
         catch
         {

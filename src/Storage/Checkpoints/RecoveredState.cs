@@ -50,7 +50,6 @@ public sealed class RecoveredState
     /// <summary>Call this when the log in memory has the entries. This object lives as long as the node, and they may take more than 100 MB.</summary>
     public void ReleaseEntries() => _entries = null;
 
-    /// <exception cref="StorageException">The log ends before the checkpoint, and no <see cref="LogLoss"/> explains that.</exception>
     internal static RecoveredState Of(NodeIdentity? identity, RecoveredCheckpoint? checkpoint, HardState hardState, LoadedLog loaded, LogEnd end, string lastFile)
     {
         (ulong startIndex, ulong startTerm, IReadOnlyList<Entry> entries) = loaded;
@@ -58,10 +57,7 @@ public sealed class RecoveredState
         ulong applied = checkpoint?.AppliedIndex ?? 0;
         if (applied > last)
         {
-            if (end.Loss is null)
-            {
-                throw new StorageException($"the log ends at entry {last}, before the checkpoint's entry {applied}", lastFile);
-            }
+            end = end with { Loss = end.Loss ?? new StorageException($"the log ends at entry {last}, before the checkpoint's entry {applied}", lastFile) };
 
             // The checkpoint has all that is left of the log.
             (startIndex, startTerm, entries, last) = (applied, checkpoint!.AppliedTerm, [], applied);

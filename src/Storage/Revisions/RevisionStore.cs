@@ -87,18 +87,20 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
 
     /// <summary>Opens the store with the content of a checkpoint. Without a checkpoint, existing files are deleted and the store is empty.</summary>
     /// <param name="arriving">Set while the files of the checkpoint arrive from another member. Then this method waits for them.</param>
-    internal static RevisionStore Open(IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange? range, ArrivingFiles? arriving = null)
+    /// <param name="keepsFiles">Without a checkpoint, leaves the files until <see cref="DeleteKeptFiles"/>.</param>
+    internal static RevisionStore Open(
+        IDisk disk, string directory, RevisionLayout layout, FailureLatch latch, CheckpointRange? range, ArrivingFiles? arriving = null, bool keepsFiles = false)
     {
         var device = new RevisionDevice(disk, directory, layout, latch, arriving);
         RevisionStore? store = null;
         try
         {
             CheckpointRange from = range ?? CheckpointRange.Empty;
-            if (range is null)
+            if (range is null && !keepsFiles)
             {
                 device.Clear();
             }
-            else if (arriving is null)
+            else if (range is not null && arriving is null)
             {
                 device.RequireFiles(from);
                 device.DeleteOldOutlines(from);
@@ -118,6 +120,9 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
             throw;
         }
     }
+
+    /// <summary>Only for a store that was opened without a checkpoint, before its first record.</summary>
+    internal void DeleteKeptFiles() => _device.Clear();
 
     public unsafe void Append(in RevisionRecord record)
     {

@@ -21,6 +21,9 @@ internal enum LogEndState
 internal readonly record struct LogEndFacts(
     WalStart Start, WalGeometry Geometry, bool IsInFirstStore, WalScanResult Scan, bool HasBytesBeforeStart, bool EndsWithinRecords)
 {
+    /// <summary>Whether the store has records but no checkpoint. A member has synced its first term before it applies an entry.</summary>
+    internal bool HasLooseRecords { get; init; }
+
     internal LogEndState State => this switch
     {
         { EndsWithinRecords: true } => LogEndState.Cut,
@@ -35,7 +38,7 @@ internal readonly record struct LogEndFacts(
     /// </summary>
     private bool MustHaveRecords => Start.Position.NextLsn > 1
         ? Geometry.OffsetInPage(Start.Position.Address) > 0 && !HasBytesBeforeStart
-        : Start.Index > 0 && IsInFirstStore;
+        : HasLooseRecords || (Start.Index > 0 && IsInFirstStore);
 }
 
 /// <summary>How a log ended when it was read. Finding that out changes no file.</summary>
@@ -43,7 +46,7 @@ internal readonly record struct LogEndFacts(
 /// <param name="Loss">Names the file of which acknowledged records may be missing; null if there is none.</param>
 internal sealed record LogEnd(DiscardedLogEnd? Discarded, StorageException? Loss)
 {
-    internal static LogEnd Find(WalSegments segments, WalStart start, bool isInFirstStore, WalScanResult scan)
+    internal static LogEnd Find(WalSegments segments, WalStart start, bool isInFirstStore, bool hasLooseRecords, WalScanResult scan)
     {
         WalGeometry geometry = segments.Geometry;
         long begin = start.Position.Address;
@@ -53,7 +56,10 @@ internal sealed record LogEnd(DiscardedLogEnd? Discarded, StorageException? Loss
         // Every record ends with a trailer that has no zero.
         Span<byte> before = stackalloc byte[1];
         segments.Read(geometry.SegmentOf(begin - 1), geometry.OffsetInSegment(begin - 1), before);
-        var facts = new LogEndFacts(start, geometry, isInFirstStore, scan, before[0] != 0, last is not null && EndsWithinRecords(last, geometry, scan));
+        var facts = new LogEndFacts(start, geometry, isInFirstStore, scan, before[0] != 0, last is not null && EndsWithinRecords(last, geometry, scan))
+        {
+            HasLooseRecords = hasLooseRecords,
+        };
         string PathAt(long address) => segments.PathOf(geometry.PageOf(address));
         return facts.State switch
         {
