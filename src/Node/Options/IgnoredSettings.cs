@@ -19,7 +19,7 @@ internal sealed class IgnoredSettings(List<string> errors, List<string> warnings
     private static readonly string[] SafetyOutsideOfSections =
     [
         DataDir, "wal-dir", "guard-data-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
-        "dashboard", "ui-mask-prefix", "follow-read-only",
+        "join", "follow", "dashboard", "ui-mask-prefix", "follow-read-only",
     ];
 
     private readonly List<(Flag Flag, IgnoredSetting Setting)> _undecided = [];
@@ -43,7 +43,7 @@ internal sealed class IgnoredSettings(List<string> errors, List<string> warnings
         foreach ((Flag flag, IgnoredSetting setting) in _undecided)
         {
             EffectiveOption? effective = options.Effective().LastOrDefault(option => option.Name == flag.Name);
-            bool isSet = effective is not null && !UnusedEtcdData.IsDefault(effective, isImage);
+            bool isSet = effective is { Value.Length: > 0 } && !UnusedEtcdData.IsDefault(effective, isImage);
             if (isSet || MeansDefault(flag, setting.Text, (flag.IsSecret ? flag.Default : effective?.Value) ?? ""))
             {
                 warnings.Add(setting.Warning);

@@ -88,5 +88,5 @@ public static class EtcdErrors
     /// <param name="source">Endpoints of the copied cluster, without credentials.</param>
     public static EtcdError FollowsAnotherCluster(string source) =>
         new(StatusCode.FailedPrecondition,
-            $"etcdserver: this cluster is a copy of {source} and accepts no writes: write there, or run 'webetcd take-over'");
+            $"etcdserver: this cluster is a copy of {source} and accepts no writes: write there, or see 'webetcd take-over --help'");
 }

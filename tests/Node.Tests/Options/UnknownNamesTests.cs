@@ -38,6 +38,9 @@ public sealed class UnknownNamesTests
 
     [Theory]
     [InlineData("--root-password-file=p", "", "name: a", "Add 'root-password-file: VALUE' to f, or remove --root-password-file.")]
+    [InlineData("--backup-key-file=k", "", "backup-key-file: ''", "remove --backup-key-file")]
+    [InlineData("--join=http://a:2380", "", "name: a", "remove --join")]
+    [InlineData("", "ETCD_FOLOW=http://a:2379", null, "did you mean ETCD_FOLLOW?")]
     [InlineData("--ui=off", "", "name: a", "Add 'ui: off' to f")]
     [InlineData("--guard-data-dir=false", "", "name: a", "Add 'guard-data-dir: false' to f")]
     [InlineData("--auth-token=jwt,priv-key=hidden", "", "name: a", "Add 'auth-token: VALUE' to f")]
