@@ -198,7 +198,13 @@ internal sealed class DamageEpisodes(DrillWorld world, DamageOverseer damage, Dr
             string path = world.Scheduler.OneOf(files);
             byte[] bytes = disk.Contents(path);
             int used = bytes.AsSpan().LastIndexOfAnyExcept((byte)0) + 1;
-            damage.Flip(pod, path, steps.Random.Next(8 * (used > 0 && world.Scheduler.Chance(80) ? used : bytes.Length)), isCertain: false);
+            int bit = steps.Random.Next(8 * (used > 0 && world.Scheduler.Chance(80) ? used : bytes.Length));
+
+            // With one of these notes damaged, a member waits for a person. The tests of the storage have that case.
+            if (Path.GetFileName(path) is not ("scratch-join" or "scratch-damage" or "scratch-restore"))
+            {
+                damage.Flip(pod, path, bit, isCertain: false);
+            }
         }
     }
 

@@ -43,11 +43,11 @@ public sealed class LazyDrillTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(7000029, nameof(MisleadingEpisodes.DamageBackups))] // The only usable base has damage after its header.
-    [InlineData(82392008, "members replaced on advice")] // Beside a quorum, a member exits because it has lost entries.
+    [InlineData(2, "members replaced on advice", nameof(SetBackEpisodes.SetBackOne))] // Beside a quorum, a member exits because it has lost entries.
     [InlineData(1000104, "plans of the kind Choice")] // The chosen member exits while doctor runs.
-    [InlineData(7000154, "replacements that fail")] // After a skipped step, a command of an advised replacement has no effect.
-    public void A_seed_with_a_rare_event_ends_with_the_newest_data(int known, string counted) =>
-        Assert.Contains(counted, JoinSeeds.RunAll([known], output, seed => DrillRun.RunWithLazyOperator(seed).Checks.Counts).Keys);
+    [InlineData(2, "replacements that fail", nameof(SetBackEpisodes.SetBackMajority))] // After a skipped step, a command of an advised replacement has no effect.
+    public void A_seed_with_a_rare_event_ends_with_the_newest_data(int known, string counted, string? episode = null) =>
+        Assert.Contains(counted, JoinSeeds.RunAll([known], output, seed => DrillRun.RunWithLazyOperator(seed, episode: episode).Checks.Counts).Keys);
 }
 
 /// <summary>Tests the lazy operator: it must find the planted bug, and none in the same seed without it.</summary>

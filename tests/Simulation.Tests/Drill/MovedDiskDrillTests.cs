@@ -61,7 +61,7 @@ public sealed class MovedDiskDrillTests(ITestOutputHelper output)
 
     [Fact]
     public void A_plan_names_a_member_that_has_newer_data() => Assert.Contains(
-        "members named for their newer data", RunWithoutJoin([1], nameof(MovedDiskEpisodes.MountForeignDisk), stopsMember: null).Keys);
+        "members named for their newer data", RunWithoutJoin([1, 2, 3, 4], nameof(MovedDiskEpisodes.MountForeignDisk), stopsMember: null).Keys);
 
     [Theory]
     [InlineData(nameof(MovedDiskEpisodes.AdvertiseAliases))]

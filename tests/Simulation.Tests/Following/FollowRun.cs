@@ -164,7 +164,9 @@ internal sealed class FollowRun : IDisposable
         Source.IsStopped = true;
         _world.RunUntil(IsSettled);
 
-        // The copy recognizes a source that was restored from a backup of all revisions.
+        // The copy recognizes a source that was restored from a backup of all revisions. Its watch must be open by then:
+        // a later one checks the source only with its first answer, and this source no longer changes.
+        _world.RunFor(WorldSettings.Second);
         Source.ClusterId++;
         _world.RunUntil(IsSettled);
         Check();

@@ -51,6 +51,8 @@ public sealed class HangingSyncTests : IDisposable
     [Fact]
     public async Task A_checkpoint_waits_for_the_queued_replacement_of_an_entry_that_the_log_has()
     {
+        // The first checkpoint waits before it writes its tables.
+        await _storage.CheckpointAsync(appliedIndex: 1, appliedTerm: 1, revision: 1, new byte[1]).Soon();
         _disk.HangingName = "raft.wal";
         _storage.Enqueue(null, [EntryOf(1, 2)]);
         Task flush = LongWork.RunAsync(() => _storage.Flush());
@@ -59,7 +61,7 @@ public sealed class HangingSyncTests : IDisposable
         await Task.Run(() => Patience.UntilAsync(() => _disk.Hung.Task.IsCompleted && _storage.View().RunningSync > TimeSpan.Zero)).Soon();
         long replacement = await LongWork.RunAsync(() => _storage.Enqueue(new HardState(2, 0, 2), [EntryOf(2, 2)])).Soon();
         Task checkpoint = _storage.CheckpointAsync(appliedIndex: 2, appliedTerm: 2, revision: 1, new byte[1]);
-        await Patience.UntilAsync(() => _disk.Inner.Files().Any(path => Path.GetFileName(path).StartsWith("tables-", StringComparison.Ordinal)));
+        await Patience.UntilAsync(() => _disk.Inner.Files().Count(path => Path.GetFileName(path).StartsWith("tables-", StringComparison.Ordinal)) == 2);
         Assert.False(checkpoint.IsCompleted);
 
         _disk.Resumed.SetResult();
