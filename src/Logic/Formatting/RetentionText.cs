@@ -36,8 +36,7 @@ internal static class RetentionText
             return $"You can undo this only until a client compacts the history again: it now reaches back {Units.Duration(age)}.";
         }
 
-        TimeSpan longest = stores.Min(store => store.MaxRetention);
-        string extension = longest > shortest ? $", and for up to {longest.Days} days while the history is small" : "";
+        string extension = stores.All(store => store.KeepsSmallHistory) ? ", and for as long as the history is small" : "";
         return $"Unless a client compacts the history, you can undo this for at least {Units.Duration(shortest)}{extension}.";
     }
 }

@@ -25,14 +25,10 @@ internal static class HistoryServices
         {
             NameLeaseHolder = () => p.GetRequiredService<LeaseHolders>().Names,
         });
-        if (options.Compaction.MaxRetentionPeriod > TimeSpan.Zero)
+        if (options.Compaction.KeepsSmallHistory)
         {
             services.AddSingleton(p => new HistoryRetention(
-                p.GetRequiredService<EtcdStateMachine>(),
-                options.Compaction,
-                () => FindRoom(p),
-                p.GetRequiredService<IndexMemory>(),
-                p.GetRequiredService<TimeProvider>()));
+                p.GetRequiredService<EtcdStateMachine>(), () => FindRoom(p), p.GetRequiredService<IndexMemory>()));
         }
 
         services.AddHostedService<AutoCompaction>();

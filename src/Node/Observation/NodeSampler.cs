@@ -149,7 +149,7 @@ internal sealed class NodeSampler(
             SizeInUseBytes = size.InUseBytes,
             QuotaBytes = node.QuotaBytes,
             MinRetention = options.Compaction.RetentionPeriod,
-            MaxRetention = options.Compaction.MaxRetentionPeriod,
+            KeepsSmallHistory = options.Compaction.KeepsSmallHistory,
             RetainedRevisions = options.Compaction.RetentionRevisions,
         };
     }

@@ -134,8 +134,8 @@ internal sealed class CompactionOptions
     /// <summary>How long revisions are kept with <see cref="CompactionMode.Periodic"/>; zero for no compaction.</summary>
     public TimeSpan RetentionPeriod { get; set; }
 
-    /// <summary>How long a small history is kept; zero if a retention is set.</summary>
-    public TimeSpan MaxRetentionPeriod { get; set; }
+    /// <summary>Whether history older than <see cref="RetentionPeriod"/> stays while it is small. False if a retention is set.</summary>
+    public bool KeepsSmallHistory { get; set; }
 
     /// <summary>Number of revisions to keep with <see cref="CompactionMode.Revision"/>; zero for no compaction.</summary>
     public long RetentionRevisions { get; set; }
@@ -170,6 +170,11 @@ internal sealed class BackupOptions
 
     /// <summary>The options for S3. Read them only after <see cref="BackupRules"/> were checked, since the endpoint may be invalid before.</summary>
     public S3Settings S3 => new(S3Endpoint is null ? null : new Uri(S3Endpoint), S3Region);
+
+    /// <summary>For messages: the flags that a command needs to read the backups, each after a blank.</summary>
+    public string CommandFlags => FlagOf("s3-endpoint", S3Endpoint) + FlagOf("s3-region", S3Region) + FlagOf("key-file", KeyFile);
+
+    private static string FlagOf(string name, string? value) => value is null ? "" : $" --{name} {value}";
 }
 
 internal sealed class LimitOptions

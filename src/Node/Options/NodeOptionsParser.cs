@@ -160,8 +160,6 @@ internal static class NodeOptionsDefaults
     /// <summary>How long revisions are kept by default. Without compaction, a store would reach its quota after a while.</summary>
     private static readonly TimeSpan DefaultRetention = TimeSpan.FromHours(1);
 
-    private static readonly TimeSpan DefaultMaxRetention = TimeSpan.FromDays(30);
-
     public static void Complete(NodeOptions options, IReadOnlySet<string> setFlags, List<EffectiveOption> effective)
     {
         TlsSecretFlags.Complete(options, setFlags, effective);
@@ -184,8 +182,8 @@ internal static class NodeOptionsDefaults
         if (!setFlags.Contains("auto-compaction-retention") && options.Compaction.Mode == CompactionMode.Periodic)
         {
             options.Compaction.RetentionPeriod = DefaultRetention;
-            options.Compaction.MaxRetentionPeriod = DefaultMaxRetention;
-            effective.Add(new EffectiveOption("auto-compaction-retention", "1h to 30 days", OptionOrigin.Default));
+            options.Compaction.KeepsSmallHistory = true;
+            effective.Add(new EffectiveOption("auto-compaction-retention", "1h, and all of a small history", OptionOrigin.Default));
         }
 
         if (!setFlags.Contains("initial-cluster") && !options.Join.IsOn)

@@ -161,7 +161,7 @@ internal static class ServerFlags
             "auto-compaction-retention",
             null,
             "History to keep, except on a standby: a duration (a number alone is hours) or revisions; 0 for no automatic compaction. "
-                + "Default: 1h if memory allows, up to 30 days while the history is small; in revision mode 0.",
+                + "Default: 1h if memory allows, and all history while it is small; in revision mode 0.",
             SetRetention) { EmptyIsDefault = true };
     }
 

@@ -109,7 +109,7 @@ internal sealed partial class AutoCompaction(
             }
         }
 
-        if (leader.IsLeader && nowMs >= _retryAtMs && longHistory.FindDue(nowMs) is { } due && !await TryCompactAsync(due, cancellation))
+        if (leader.IsLeader && nowMs >= _retryAtMs && longHistory.FindDue() is { } due && !await TryCompactAsync(due, cancellation))
         {
             _retryAtMs = nowMs + RetryPauseMs;
         }

@@ -1,30 +1,20 @@
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Options;
 using WebEtcd.Shared.Memory;
-using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Retention;
 
 /// <summary>
-/// The default retention: history beyond the last hour stays for up to a month while it is small.
+/// The default retention: history beyond the last hour stays for as long as it is small.
 /// The hour is measured by <see cref="CompactionSchedule"/>, as a duration: no wrong date can shorten it, and nothing is compacted
-/// in the first hour of a process. The month is read from the stored times of the revisions, so it outlasts restarts and leaders.
-/// Only a history that would fill the memory goes before its hour. Not thread-safe.
+/// in the first hour of a process. Only a history that would fill the memory goes before its hour. Not thread-safe.
 /// </summary>
-internal sealed class HistoryRetention(
-    EtcdStateMachine stateMachine, CompactionOptions options, Func<StoreRoom> findRoom, IndexMemory memory, TimeProvider time)
+internal sealed class HistoryRetention(EtcdStateMachine stateMachine, Func<StoreRoom> findRoom, IndexMemory memory)
 {
-    private static readonly TimeSpan AgeCheckPause = TimeSpan.FromHours(1);
-
-    /// <summary>The most history that one check drops for its age. A clock that is wrong for an hour then costs a day, not the month.</summary>
-    private static readonly TimeSpan MaxAgeStep = TimeSpan.FromDays(1);
-
     /// <summary>The revision at which a retention of one hour would have compacted; 0 in the first hour of this process.</summary>
     private long _hourRevision;
 
     private long _previousHourRevision;
-    private long _nextAgeCheckMs;
 
     /// <summary>Whether there is history that a retention of one hour would have dropped.</summary>
     public bool HasLongHistory => _hourRevision > CompactedRevision;
@@ -35,7 +25,7 @@ internal sealed class HistoryRetention(
     public void Release(long revision) => (_previousHourRevision, _hourRevision) = (_hourRevision, Math.Max(_hourRevision, revision));
 
     /// <summary>Returns the compaction that is due now; null for none.</summary>
-    public DueCompaction? FindDue(long nowMs)
+    public DueCompaction? FindDue()
     {
         long middle = (CompactedRevision + stateMachine.Kv.CurrentRevision + 1) / 2;
         if (middle > CompactedRevision && !stateMachine.Kv.IsCompactionPending && memory.IsHistoryTooLarge)
@@ -62,11 +52,6 @@ internal sealed class HistoryRetention(
         {
             due = FindOlderHalf();
         }
-        else if (nowMs >= _nextAgeCheckMs)
-        {
-            _nextAgeCheckMs = nowMs + (long)AgeCheckPause.TotalMilliseconds;
-            due = new DueCompaction(Math.Min(FindExpiredRevision(), _hourRevision), "to drop history that is older than a month");
-        }
 
         return due?.Revision > CompactedRevision ? due : null;
     }
@@ -83,25 +68,6 @@ internal sealed class HistoryRetention(
         bool isBusy = _previousHourRevision > 0 && CompactedRevision >= _previousHourRevision;
         long revision = isBusy ? _hourRevision : (CompactedRevision + _hourRevision + 1) / 2;
         return new DueCompaction(revision, "because the history is no longer small");
-    }
-
-    /// <summary>Revisions without a time, as in a restored backup of etcd, expire with the first one after them that has a time.</summary>
-    private long FindExpiredRevision()
-    {
-        KeyBrowser browser = stateMachine.Browser;
-        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-        long expiryMs = nowMs - (long)options.MaxRetentionPeriod.TotalMilliseconds;
-        RevisionAtTime beforeAllTimes = browser.RevisionAt(0);
-        long oldest = Math.Max(CompactedRevision, beforeAllTimes.Last) + 1;
-        if (browser.OriginOf(oldest)?.TimeMs is not { } oldestMs || oldestMs > nowMs)
-        {
-            return browser.RevisionAt(expiryMs).Revision;
-        }
-
-        // Later changes with an earlier time, from a clock that was behind, must not take younger history with them.
-        return oldestMs > expiryMs
-            ? 0
-            : Math.Max(oldest, browser.RevisionAt(Math.Min(expiryMs, oldestMs + (long)MaxAgeStep.TotalMilliseconds)).Revision);
     }
 }
 

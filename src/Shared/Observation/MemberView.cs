@@ -306,9 +306,9 @@ public sealed record StoreView
     [FieldNumber(120)]
     public TimeSpan MinRetention { get; init; }
 
-    /// <summary>How long a small history is kept; zero if its size does not matter.</summary>
-    [FieldNumber(121)]
-    public TimeSpan MaxRetention { get; init; }
+    /// <summary>Whether a small history is kept without a limit of age. Number 121 had such a limit, and must not be used again.</summary>
+    [FieldNumber(123)]
+    public bool KeepsSmallHistory { get; init; }
 
     /// <summary>The number of revisions that automatic compaction keeps; 0 if it does not count revisions.</summary>
     [FieldNumber(122)]

@@ -56,7 +56,7 @@ public sealed class ConsoleOptionsTests
     public void The_copy_does_not_compact_by_itself()
     {
         CompactionOptions compaction = ConsoleHost.OptionsOf("data").Compaction;
-        Assert.Equal((TimeSpan.Zero, TimeSpan.Zero), (compaction.RetentionPeriod, compaction.MaxRetentionPeriod));
+        Assert.Equal((TimeSpan.Zero, false), (compaction.RetentionPeriod, compaction.KeepsSmallHistory));
     }
 
     [Theory]

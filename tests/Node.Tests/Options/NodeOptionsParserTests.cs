@@ -133,8 +133,8 @@ public sealed class NodeOptionsParserTests
     public void An_hour_of_history_is_kept_unless_told_otherwise()
     {
         Assert.Equal(TimeSpan.FromHours(1), Good().Compaction.RetentionPeriod);
-        Assert.Equal(TimeSpan.FromDays(30), Good().Compaction.MaxRetentionPeriod);
-        Assert.Equal(TimeSpan.Zero, Good("--auto-compaction-retention=1h").Compaction.MaxRetentionPeriod);
+        Assert.True(Good().Compaction.KeepsSmallHistory);
+        Assert.False(Good("--auto-compaction-retention=1h").Compaction.KeepsSmallHistory);
         Assert.Equal(0, Good("--auto-compaction-mode=revision").Compaction.RetentionRevisions);
     }
 

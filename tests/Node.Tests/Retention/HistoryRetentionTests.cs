@@ -34,19 +34,15 @@ public sealed class HistoryRetentionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_small_history_is_kept_for_a_month()
+    public async Task A_small_history_is_kept_whatever_its_age()
     {
+        _date.Shift = -400 * Day;
         await StartAsync();
-        List<long> revisions = [];
-        for (int day = 0; day < 40; day++)
-        {
-            revisions.Add(await PutAsync());
-            await PassAsync(Day);
-            Assert.True(day >= 29 || Store.CompactedRevision < 0, $"compacted on day {day}");
-        }
-
-        await PassAsync(2 * Hour);
-        Assert.Equal(revisions[10], Store.CompactedRevision);
+        await PutAsync(count: 2);
+        _date.Shift = TimeSpan.Zero;
+        await PutAsync();
+        await PassAsync(2 * Day);
+        Assert.True(Store.CompactedRevision < 0);
     }
 
     [Fact]
@@ -60,47 +56,14 @@ public sealed class HistoryRetentionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_month_goes_on_after_a_restart()
+    public async Task The_size_of_the_history_outlasts_a_restart()
     {
-        _date.Shift = -35 * Day;
         await StartAsync();
-        long expired = await PutAsync();
-        _date.Shift = -20 * Day;
-        await PutAsync();
-        await PutAsync();
+        await PutAsync(count: 3);
         long historyBytes = Store.HistoryBytes;
         await RestartAsync();
         Assert.Equal(historyBytes, Store.HistoryBytes);
         await PassAsync(3 * Hour);
-        Assert.Equal(expired, Store.CompactedRevision);
-    }
-
-    [Fact]
-    public async Task A_clock_that_jumps_a_year_ahead_costs_about_a_day_in_an_hour()
-    {
-        await StartAsync();
-        List<long> revisions = [];
-        for (int day = 0; day < 10; day++)
-        {
-            revisions.Add(await PutAsync());
-            await PassAsync(Day + Hour);
-        }
-
-        _date.Shift += 365 * Day;
-        await PassAsync(Hour);
-        Assert.Equal(revisions[0], Store.CompactedRevision);
-    }
-
-    [Fact]
-    public async Task A_change_with_a_time_long_ago_takes_no_younger_history_with_it()
-    {
-        await StartAsync();
-        await PutAsync();
-        _date.Shift -= 365 * Day;
-        await PutAsync();
-        _date.Shift += 365 * Day;
-        await PutAsync();
-        await PassAsync(Day);
         Assert.True(Store.CompactedRevision < 0);
     }
 

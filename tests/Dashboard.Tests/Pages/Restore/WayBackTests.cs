@@ -17,13 +17,14 @@ namespace WebEtcd.Dashboard.Tests.Pages.Restore;
 /// <summary>What pages say about the history, and the restore from a backup.</summary>
 public sealed class WayBackTests
 {
-    private static readonly StoreView Default = new() { MinRetention = TimeSpan.FromHours(1), MaxRetention = TimeSpan.FromDays(30) };
+    private static readonly StoreView Default = new() { MinRetention = TimeSpan.FromHours(1), KeepsSmallHistory = true };
 
     [Fact]
     public void Pages_promise_only_what_every_member_keeps()
     {
         StoreView day = new() { MinRetention = TimeSpan.FromDays(1) };
-        Assert.EndsWith("at least 1 h, and for up to 30 days while the history is small.", Text([Default]), StringComparison.Ordinal);
+        Assert.EndsWith("at least 1 h, and for as long as the history is small.", Text([Default]), StringComparison.Ordinal);
+        Assert.EndsWith("at least 1 h.", Text([Default, Default with { KeepsSmallHistory = false }]), StringComparison.Ordinal);
         Assert.EndsWith("at least 1 d.", Text([day]), StringComparison.Ordinal);
         Assert.EndsWith("at least 1 h.", Text([day, Default]), StringComparison.Ordinal);
         Assert.EndsWith("until the history is compacted.", Text([Default, new StoreView()]), StringComparison.Ordinal);
