@@ -14,7 +14,7 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
 
     /// <summary>The beginnings of variables that would lead a node to the files or the cluster of a real one. Others are passed on.</summary>
     private static readonly string[] ForeignVariables =
-        ["ETCD_CONFIG_FILE", "ETCD_WAL_DIR", "ETCD_INITIAL_", "ETCD_DISCOVERY", "ETCD_JOIN", "ETCD_FORCE_NEW_CLUSTER", "ETCD_FOLLOW"];
+        ["ETCD_CONFIG_FILE", "ETCD_WAL_DIR", "ETCD_INITIAL_", "ETCD_DISCOVERY", "ETCD_JOIN", "ETCD_FORCE_NEW_CLUSTER", "ETCD_FOLLOW", "ETCD_BACKUP_"];
 
     private readonly Lock _logLock = new();
     private Process? _process;

@@ -4,8 +4,8 @@ namespace WebEtcd.Node.Backups;
 /// The growing pauses with which a command waits for a storage service that restarts. All files of the command share them, or a service
 /// that is down would cost a minute for each file. Thread-safe.
 /// </summary>
-/// <param name="remarks">Gets one line before the first pause, so that a mistyped endpoint does not look like a hang.</param>
-internal sealed class DownloadPauses(TextWriter remarks)
+/// <param name="remark">Gets one line before the first pause, so that a mistyped endpoint does not look like a hang.</param>
+internal sealed class DownloadPauses(Action<string> remark)
 {
     public static readonly TimeSpan MaxTotal = TimeSpan.FromMinutes(1);
 
@@ -24,7 +24,7 @@ internal sealed class DownloadPauses(TextWriter remarks)
             if (!_hasRemarked)
             {
                 _hasRemarked = true;
-                remarks.WriteLine($"Trying again for up to a minute: {cause.Message}");
+                remark($"Trying again for up to a minute: {cause.Message}");
             }
 
             // Each pause is as long as all before it, plus the shortest.

@@ -14,6 +14,13 @@ internal interface IBackupPlace
     /// <summary>A folder in this place. <see cref="ListAsync"/> does not show its files.</summary>
     IBackupPlace Inner(string name);
 
+    /// <summary>
+    /// This place, for downloads whose failure would end a command: they outlast a restart of the storage service. All other readers
+    /// report an unread file at once, or try it again by themselves.
+    /// </summary>
+    /// <param name="remark">Gets one line before the first pause.</param>
+    IBackupPlace WithPauses(Action<string> remark) => this;
+
     /// <summary>Lists the finished files, in any order, without the side files of macOS. A missing directory has no files.</summary>
     Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation);
 

@@ -5,7 +5,11 @@ internal class WrongContentException(string message, Exception? inner = null) : 
 
 /// <summary>A file was uploaded, but could not be read back. It stays, and may be intact.</summary>
 internal sealed class UnreadFileException(string address, Exception inner)
-    : IOException($"{address} was uploaded, but cannot be read back: {inner.Message}", inner);
+    : IOException($"{address} was uploaded, but cannot be read back: {inner.Message}", inner)
+{
+    /// <summary>Whether the bucket does not show the file yet. Some stores need seconds for that.</summary>
+    public bool IsLate => InnerException is FileNotFoundException;
+}
 
 /// <summary>
 /// Verifies the files of a bucket. Such a file is visible before it is read back, and another member may already build on it.
@@ -13,6 +17,9 @@ internal sealed class UnreadFileException(string address, Exception inner)
 /// </summary>
 internal static class ReadBack
 {
+    /// <summary>A confirmed upload that is still missing after this time is lost.</summary>
+    public static readonly TimeSpan MaxDelay = TimeSpan.FromSeconds(30);
+
     /// <summary>Uploads a file, reads it back, and deletes it if it is wrong.</summary>
     /// <param name="check">See <see cref="IBackupPlace.SaveAsync"/>.</param>
     public static async Task PublishAsync(
@@ -31,21 +38,25 @@ internal static class ReadBack
 
     /// <summary>Reads a file whose saving has failed.</summary>
     /// <returns>True if it is intact, false if it is wrong or does not exist, and null if the bucket does not say whether it exists.</returns>
-    /// <param name="isUploaded">Whether the bucket has confirmed the upload.</param>
+    /// <param name="sinceUpload">The time since the bucket has confirmed the upload; null if it has not.</param>
     /// <exception cref="IOException">It still cannot be read.</exception>
     public static async Task<bool?> RetryAsync(
-        IBackupPlace place, string name, bool isUploaded, Func<Stream, Task> check, CancellationToken cancellation)
+        IBackupPlace place, string name, TimeSpan? sinceUpload, Func<Stream, Task> check, CancellationToken cancellation)
     {
         try
         {
             await VerifyAsync(place, name, check, cancellation);
             return true;
         }
+        catch (FileNotFoundException error) when (sinceUpload < MaxDelay)
+        {
+            throw new UnreadFileException(place.AddressOf(name), error);
+        }
         catch (IOException error) when (error is WrongContentException or FileNotFoundException)
         {
             return false;
         }
-        catch (IOException error) when (!isUploaded && PlaceErrors.IsRefusal(error))
+        catch (IOException error) when (sinceUpload is null && PlaceErrors.IsRefusal(error))
         {
             // S3 gives this answer for a missing file if the credentials may not list.
             return null;

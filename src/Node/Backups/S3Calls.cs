@@ -154,8 +154,10 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
             (_, "RequestTimeTooSkewed") => $"{answer}: the clock of this machine differs too much from that of the store",
             (_, "AllAccessDisabled" or "AccountProblem" or "NotSignedUp") => $"{answer}: the account or the bucket is disabled",
             (_, "QuotaExceeded") => $"{answer}: the quota of the bucket is used up",
-            (HttpStatusCode.Forbidden, "AccessDenied" or "Forbidden" or "") => $"{answer}: the credentials lack the required permission",
-            (HttpStatusCode.MovedPermanently, _) or (_, "AuthorizationHeaderMalformed") => $"{answer}: the bucket is in another region",
+            (HttpStatusCode.Forbidden, "AccessDenied" or "Forbidden" or "") =>
+                $"{answer}: the credentials lack a permission or are wrong, or a quota is used up",
+            (HttpStatusCode.MovedPermanently, _) or (_, "AuthorizationHeaderMalformed") =>
+                $"{answer}: the bucket is in another region; set --backup-s3-region, or --s3-region for a command",
             _ => answer,
         };
     }

@@ -160,11 +160,8 @@ internal sealed record S3Settings(Uri? Endpoint, string? Region)
     /// <summary>Measures the <see cref="S3Deadlines">deadlines</see>.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Null for a running member, whose jobs repeat a failed read by themselves.</summary>
+    /// <summary>Set only by <see cref="IBackupPlace.WithPauses"/>.</summary>
     public DownloadPauses? Pauses { get; init; }
-
-    public static S3Settings ForCommand(Uri? endpoint = null, string? region = null) =>
-        new(endpoint, region) { Pauses = new DownloadPauses(Console.Error) };
 }
 
 /// <summary>A bucket, and a folder or file in it: <c>s3://bucket/folder</c>.</summary>

@@ -20,6 +20,8 @@ internal sealed class S3Place(S3Address folder, S3Settings settings) : IBackupPl
 
     public IBackupPlace Inner(string name) => new S3Place(folder.Inner(name), settings);
 
+    public IBackupPlace WithPauses(Action<string> remark) => new S3Place(folder, settings with { Pauses = new DownloadPauses(remark) });
+
     public async Task<IReadOnlyList<StoredFile>> ListAsync(CancellationToken cancellation)
     {
         List<StoredFile> files = [];

@@ -86,8 +86,15 @@ internal sealed class ReadIndexCoordinator(
             return WaitAsync(context.Cancellation);
         }
 
+        return WaitWhileLeaderExistsAsync(context.Cancellation);
+    }
+
+    /// <summary>Like <see cref="WaitAsync(CancellationToken)"/>, but it also returns when no leader can be reached.</summary>
+    /// <exception cref="EtcdException">There was no confirmation within the request timeout, or the node is stopping.</exception>
+    public ValueTask WaitWhileLeaderExistsAsync(CancellationToken cancellation)
+    {
         Task confirmed = AskAsync();
-        return confirmed.IsCompletedSuccessfully ? ValueTask.CompletedTask : new ValueTask(WaitWhileLeaderExistsAsync(confirmed, context.Cancellation));
+        return confirmed.IsCompletedSuccessfully ? ValueTask.CompletedTask : new ValueTask(WaitWhileLeaderExistsAsync(confirmed, cancellation));
     }
 
     /// <summary>

@@ -32,7 +32,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
 
         FoundBackup found = await BackupPlaces.FindAsync(Locate(options.Backup!), options.S3, TimeProvider.System.GetUtcNow(), cancellation);
         await SnapshotCommand.ExplainChoiceAsync(found, offersAt: true, remarks);
-        await using Stream stored = await found.Place.OpenAsync(found.Name, cancellation);
+        await using Stream stored = await found.Place.WithPauses(remarks.WriteLine).OpenAsync(found.Name, cancellation);
 
         // The restore needs as much space again as an unpacked copy, so a disk that is too small shows while that copy grows.
         var reader = new StoredBackup(found.Address, key) { CheckCopy = directory.RequireSpace };

@@ -123,7 +123,7 @@ internal sealed class ConsoleOptions()
     /// <summary>File with the secret of an encrypted backup.</summary>
     public string? SecretFile { get; private set; }
 
-    public S3Settings S3 { get; private set; } = S3Settings.ForCommand();
+    public S3Settings S3 { get; private set; } = new(Endpoint: null, Region: null);
 
     /// <summary>Empty for a backup.</summary>
     public IReadOnlyList<Uri> Endpoints { get; private set; } = [];

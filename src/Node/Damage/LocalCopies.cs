@@ -14,9 +14,6 @@ namespace WebEtcd.Node.Damage;
 /// <summary>Reads the data directories and the backups that the flags of <c>doctor</c> name.</summary>
 internal static class LocalCopies
 {
-    /// <summary>One run of doctor reads its backups several times.</summary>
-    private static readonly S3Settings s_store = S3Settings.ForCommand();
-
     /// <inheritdoc cref="LocalCopyReader"/>
     public static async Task<IReadOnlyList<CopyListing>> ReadAsync(CopyFlags flags, IReadOnlyList<long> revisions)
     {
@@ -97,7 +94,7 @@ internal static class LocalCopies
 
         try
         {
-            S3Settings s3 = s_store with { Endpoint = flags.S3Endpoint is null ? null : new Uri(flags.S3Endpoint), Region = flags.S3Region };
+            S3Settings s3 = new(flags.S3Endpoint is null ? null : new Uri(flags.S3Endpoint), flags.S3Region);
             BackupKey? key = flags.BackupKeyFile is null ? null : BackupKey.Read(flags.BackupKeyFile);
             string commandFlags = FlagOf("s3-endpoint", flags.S3Endpoint) + FlagOf("s3-region", flags.S3Region) + FlagOf("key-file", flags.BackupKeyFile);
             return await SavedCopies.ReadAsync(

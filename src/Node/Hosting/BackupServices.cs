@@ -57,10 +57,8 @@ internal static class BackupServices
         {
             KeyFile = backups.KeyFile,
             FounderNames = [.. options.Cluster.InitialCluster.Select(member => member.Name)],
-            CommandFlags = FlagOf("s3-endpoint", backups.S3Endpoint) + FlagOf("s3-region", backups.S3Region) + FlagOf("key-file", backups.KeyFile),
+            CommandFlags = backups.CommandFlags,
         };
-
-        static string FlagOf(string name, string? value) => value is null ? "" : $" --{name} {value}";
     }
 }
 

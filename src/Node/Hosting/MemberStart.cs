@@ -11,8 +11,8 @@ using WebEtcd.Storage.DataDirectory;
 namespace WebEtcd.Node.Hosting;
 
 /// <summary>
-/// The start of a process until its node exists, in six steps: discovery flags, lone, restart, damage, join and the check of a derived
-/// peer URL. Their rules are in <c>src/Node/Joining</c>. Files, ports and clocks come from the <see cref="StartEnvironment"/>, so the
+/// The start of a process until its node exists, in seven steps: discovery flags, lone, predecessor, restart, damage, join and the check of a
+/// derived peer URL. Their rules are in <c>src/Node/Joining</c>. Files, ports and clocks come from the <see cref="StartEnvironment"/>, so the
 /// simulation runs this class too. It leaves out the check of the URL, which opens its own sockets.
 /// </summary>
 internal sealed partial class MemberStart(NodeOptions options, JoinSettings settings, StartEnvironment environment, ILogger logger)
@@ -30,6 +30,8 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     /// <summary>Also keeps the error of an opening that has failed, so that the next step gets it without a second attempt.</summary>
     private Lazy<OpenedDataDirectory> _opened = new(environment.Directory.Open);
     private JoinReason? _loneReason;
+
+    private readonly PredecessorSearch _predecessors = new(options, environment.ReadBackups, environment.Time, logger);
 
     /// <summary>The last result of the step "restart"; that of an ordinary start if the directory had no member.</summary>
     public RestartOutcome Restart { get; private set; } = new(RestartVerdict.Resume, null, []);
@@ -51,6 +53,7 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     {
         RefuseDiscoveryWithoutData();
         GiveWayIfLone();
+        await RefuseEmptyStoreBesideBackupsAsync();
         while (true)
         {
             try
@@ -139,6 +142,19 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         {
             CloseDirectory();
             throw new BadOptionsException(ConfigFileAdvice.AddTo(problem, options));
+        }
+    }
+
+    /// <summary>The step "predecessor", by <see cref="PredecessorRules"/>. A process that may still join a cluster is checked in "join".</summary>
+    private async Task RefuseEmptyStoreBesideBackupsAsync()
+    {
+        if (PredecessorRules.IsChecked(options)
+            && IsEmpty()
+            && PredecessorRules.WouldRunAlone(options, hasRunAlone: ReadLoneMember() is not null)
+            && await _predecessors.FindObstacleAsync() is { } reason)
+        {
+            CloseDirectory();
+            throw new IOException($"{reason.Cause} {reason.NextStep}");
         }
     }
 
@@ -264,7 +280,10 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
         while (true)
         {
             NodeStorage storage = Storage;
-            var applicant = new Applicant(ReadSettings(), storage, environment.Network, _time, environment.Random);
+            var applicant = new Applicant(ReadSettings(), storage, environment.Network, _time, environment.Random)
+            {
+                FindPredecessor = PredecessorRules.IsChecked(options) ? _predecessors.FindObstacleAsync : null,
+            };
 
             // An ordinary restart ends with its first step, and opens no port.
             JoinOutcome outcome = applicant.IsMember && await applicant.StepAsync(CancellationToken.None) is JoinOutcome.Start resumed

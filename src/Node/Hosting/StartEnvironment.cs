@@ -1,5 +1,6 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Restores;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Join;
@@ -25,6 +26,9 @@ internal sealed record StartEnvironment(
     public Func<PeerUrlMatcher> CreateUrlMatcher { get; init; } = PeerUrlMatcher.ForStart;
 
     public Func<NodeStorage, string?, LoneMember?> ReadLoneMember { get; init; } = LoneMember.Read;
+
+    /// <summary>Lists the backup location. Called only for a process without data.</summary>
+    public required Func<CancellationToken, Task<PlaceListing>> ReadBackups { get; init; }
 
     /// <summary>Called only for a new member whose peer URLs are derived.</summary>
     public required Func<ClusterStart, OwnUrlProbe> CreateUrlProbe { get; init; }

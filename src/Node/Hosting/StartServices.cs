@@ -1,7 +1,9 @@
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
+using WebEtcd.Node.Restores;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;
@@ -41,12 +43,18 @@ internal static class StartServices
             services.GetRequiredService<TimeProvider>())
         {
             CreateUrlProbe = CreateUrlProbe,
+
+            // On a thread of its own, because a network volume may hang.
+            ReadBackups = cancellation => Task.Run(() => ReadBackupsAsync(options.Backups, cancellation), cancellation),
         };
         return new MemberStart(options, JoinSettings.Of(options), environment, services.GetRequiredService<ILogger<MemberStart>>());
 
         OwnUrlProbe CreateUrlProbe(ClusterStart start) =>
             new(options.Member, start, services.GetRequiredService<IPeerStreamFactory>(), services.GetRequiredService<TimeProvider>());
     }
+
+    private static Task<PlaceListing> ReadBackupsAsync(BackupOptions backups, CancellationToken cancellation) =>
+        PlaceListing.ReadAsync(BackupPlaces.Open(backups.Directory, backups.S3), TimeProvider.System.GetUtcNow(), cancellation);
 
     /// <summary>Blocks until this process may be a member, because the container cannot await a service.</summary>
     private static NodeRuntime OpenNode(NodeOptions options, IServiceProvider services)

@@ -73,6 +73,9 @@ internal sealed class Applicant : IApplicant
         _standing = Describe(JoinReasons.Asking);
     }
 
+    /// <summary>The last obstacle to a founding, which is asked for only when there is no other; see <see cref="PredecessorSearch"/>.</summary>
+    public Func<Task<JoinReason?>>? FindPredecessor { get; init; }
+
     /// <summary>True if the directory belongs to a member. The first step then starts it, unless it was removed.</summary>
     public bool IsMember => _standing.Kind == Kind.Member;
 
@@ -98,7 +101,7 @@ internal sealed class Applicant : IApplicant
         {
             Kind.Member => await ResumeAsync(own, cancellation),
             Kind.Removed => Return(own, await ExploreAsync(own, cancellation)),
-            _ => Enter(own, await ExploreAsync(own, cancellation)),
+            _ => await EnterAsync(own, await ExploreAsync(own, cancellation)),
         };
         _standing = Describe(outcome is JoinOutcome.Wait wait ? wait.Reason : own.Reason);
         return outcome;
@@ -150,7 +153,7 @@ internal sealed class Applicant : IApplicant
             : new JoinOutcome.SetAside(own.MemberId);
     }
 
-    private JoinOutcome Enter(JoinStanding own, JoinSurvey survey)
+    private async Task<JoinOutcome> EnterAsync(JoinStanding own, JoinSurvey survey)
     {
         _appliesTo = 0;
         JoinStanding[] members = survey.MembersWith(own.Token);
@@ -186,6 +189,15 @@ internal sealed class Applicant : IApplicant
         {
             // The data was set aside to join a running cluster, which the addresses of --join may no longer show.
             obstacle = JoinReasons.HasRemovedData(folder, _settings.DataDirectory);
+        }
+
+        if (obstacle is null && FindPredecessor is not null)
+        {
+            long began = _time.GetTimestamp();
+            obstacle = await FindPredecessor();
+
+            // A cluster may have answered meanwhile, so a long search is followed by a new survey.
+            obstacle ??= _time.GetElapsedTime(began) > JoinTimes.Call ? JoinReasons.Asking : null;
         }
 
         return obstacle is null ? NameStuckFounder(Found(own, survey), own, survey) : new JoinOutcome.Wait(obstacle);

@@ -50,6 +50,11 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             LatestChoice latest = new RestoreRules().ChooseLatest(place, verdict, founders: null);
             await ReadAsync(Scope == CheckScope.Latest ? [latest.Chain] : chains, deadline.Token);
             cancellation.ThrowIfCancellationRequested();
+            foreach (BackupChain chain in chains)
+            {
+                FilesOf(chain).LeaveOutUnchecked(chain, place.CutBackups);
+            }
+
             if (!(_encrypted.Verdicts.HasGoneFiles || _unencrypted.Verdicts.HasGoneFiles) || listing == FileCheck.MaxListings)
             {
                 return Report(await place.WithKeyCountsAsync(store, key, cancellation), verdict, latest);
@@ -130,6 +135,12 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             lines.Add(others);
         }
 
+        string[] cut = [.. place.CutBackups.Where(name => Chain.Length == 0 || chains.Any(chain => place.ClusterOf(chain)?.BackupNames.Contains(name) == true))];
+        if (cut.Length > 0)
+        {
+            lines.Add(PlaceText.DescribeCutBackups(cut, store.Place.Address));
+        }
+
         if (place.UnusableNotes.Count > 0)
         {
             lines.Add("backup notes");
@@ -139,7 +150,8 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
 
         string? ofChains = Scope == CheckScope.All ? reports.Select(static report => report.Failure).FirstOrDefault(static text => text is not null) : null;
         string cause = latest.Outcome == LatestOutcome.Incomplete && ofChains is not null ? $"; {ofChains}" : "";
-        string? failure = obstacle is null ? ofChains ?? FindFailureOfNotes(place) : $"--at latest {obstacle}{cause}";
+        string? ofSizes = Scope == CheckScope.All && cut.Length > 0 ? $"the size of the full backup {cut[^1]} has changed" : null;
+        string? failure = obstacle is null ? ofChains ?? ofSizes ?? FindFailureOfNotes(place) : $"--at latest {obstacle}{cause}";
         return new ChainReport(string.Join('\n', lines), reports.Exists(static report => report.IsRestorable), failure);
     }
 

@@ -20,6 +20,9 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
 
     public IReadOnlyDictionary<ChainFile, FileStamp> Stamps { get; init; } = new Dictionary<ChainFile, FileStamp>();
 
+    /// <summary>Those of <see cref="Backups"/> that <see cref="PlaceContent.IsCut"/> reports. They are never recommended.</summary>
+    public IReadOnlyList<string> CutBackups { get; init; } = [];
+
     /// <summary>The notes that are damaged or were not read.</summary>
     public IReadOnlyList<FileVerdict> UnusableNotes { get; init; } = [];
 
@@ -35,12 +38,18 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
     public static async Task<PlaceListing> ReadAsync(IBackupPlace place, DateTimeOffset now, CancellationToken cancellation)
     {
         StampedChains listing = await new ChainStore(place).ListAsync(cancellation);
+        return Of(listing, await new NoteStore(place).ListReadableAsync(cancellation), now);
+    }
+
+    public static PlaceListing Of(StampedChains listing, NoteListing notes, DateTimeOffset now)
+    {
         BackupChain[] chains = [.. BackupChain.NewestFirst(listing.Chains, now)];
         string[] backups = listing.BackupNames;
-        NoteListing notes = await new NoteStore(place).ListReadableAsync(cancellation);
         IReadOnlyList<Founding> foundings = Founding.Group(notes.Notes.Select(static stored => stored.Note));
-        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups))], backups)
+        string[] cut = new PlaceContent(listing, notes.Notes).FindCutBackups();
+        return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups, cut))], backups)
         {
+            CutBackups = cut,
             Stamps = listing.Stamps,
             UnusableNotes = notes.Unusable,
         };
@@ -77,9 +86,11 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
         if (Chains.Count == 0)
         {
             string others = PlaceText.DescribeOtherBackups(this);
+            string cut = PlaceText.DescribeCutBackups(CutBackups, address);
             throw new IOException(
                 $"There is no continuous backup in {address}. Pass the --backup-dir of a member that ran with --backup-continuous."
-                + (others.Length == 0 ? "" : $" Or restore a full backup by its name, without --at:\n{others}"));
+                + (others.Length == 0 ? "" : $" Or restore a full backup by its name, without --at:\n{others}")
+                + (cut.Length == 0 ? "" : $"\n{cut}"));
         }
 
         BackupChain[] named = [.. Chains.Where(chain => chain.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase))];
@@ -92,6 +103,13 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
         SavedCopies.CompareAsync(place, key, chains, Clusters.SelectMany(static cluster => cluster.Notes), cancellation);
 
     public SavedCluster? ClusterOf(BackupChain chain) => Clusters.FirstOrDefault(cluster => cluster.Chains.Contains(chain.Id));
+
+    /// <summary>Whether a cluster was written to, and still has files here. Its notes stay when a person deletes its backups.</summary>
+    public bool HasData(SavedCluster cluster)
+    {
+        BackupChain[] chains = [.. Chains.Where(chain => cluster.Chains.Contains(chain.Id))];
+        return chains.Length + cluster.BackupNames.Count > 0 && (cluster.Revision > 1 || chains.Any(static chain => chain.End.Revision > 1));
+    }
 
     /// <summary>The chain that continues a full backup; null for none.</summary>
     public BackupChain? ChainOf(string backup) => Chains.FirstOrDefault(chain => chain.Periods.Any(period => period.Bases.Any(file => file.Backup == backup)));
@@ -110,13 +128,14 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
     /// <summary>The highest revision in its notes.</summary>
     public long Revision { get; init; }
 
-    /// <summary>Its full backups that still exist, the newest first.</summary>
+    /// <summary>Its full backups that still exist with their size, the newest first.</summary>
     public IReadOnlyList<SavedFile> Backups { get; init; } = [];
 
     /// <summary>The names of all its full backups, also of those that it has taken with an earlier release.</summary>
     public IReadOnlySet<string> BackupNames { get; init; } = new HashSet<string>();
 
-    public static SavedCluster Of(Founding founding, IReadOnlyList<string> existingBackups) => new(founding.Chains, RestoreRecords.Parse(founding.Restore))
+    public static SavedCluster Of(Founding founding, IReadOnlyList<string> existingBackups, IReadOnlyList<string> cutBackups) => new(
+        founding.Chains, RestoreRecords.Parse(founding.Restore))
     {
         Notes = founding.Notes,
         MemberNames = founding.MemberNames,
@@ -125,7 +144,7 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
         BackupNames = existingBackups.Where(founding.HasBackup).ToHashSet(),
         Backups =
         [
-            .. founding.Backups.Where(note => existingBackups.Contains(note.Backup))
+            .. founding.Backups.Where(note => existingBackups.Contains(note.Backup) && !cutBackups.Contains(note.Backup))
                 .Select(static note => new SavedFile(note.Backup!, note.Revision, note.KeyCount)),
         ],
     };

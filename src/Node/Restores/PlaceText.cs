@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Startup;
 
 namespace WebEtcd.Node.Restores;
@@ -7,6 +8,8 @@ namespace WebEtcd.Node.Restores;
 /// <summary>Describes the backups of a place so that a person can choose one.</summary>
 internal static class PlaceText
 {
+    private const int MaxCutBackups = 10;
+
     public static string Describe(PlaceListing place, IEnumerable<BackupChain> chains) =>
         string.Join('\n', chains.Select(chain => Describe(place, chain, chain.Periods)));
 
@@ -67,6 +70,11 @@ internal static class PlaceText
 
         return string.Join('\n', lines);
     }
+
+    /// <summary>Empty without such a backup.</summary>
+    public static string DescribeCutBackups(IReadOnlyList<string> names, string address) => names.Count == 0 ? "" : string.Join(
+        '\n',
+        names.TakeLast(MaxCutBackups).Select(name => $"  left out: {FileVerdict.OfCutBackup(name).Problem}").Prepend($"damaged full backups in {address}"));
 
     /// <param name="cluster">Has a full backup.</param>
     public static string DescribeLastBackup(SavedCluster cluster) => $"full backups of {Describe(cluster)}\n{Describe(cluster.Backups[0])}";

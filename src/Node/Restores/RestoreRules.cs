@@ -79,7 +79,7 @@ internal class RestoreRules
             .Where(note => chain.Periods is [{ } first, ..] && note.Index < first.Start.Index && !note.Disowned.Contains(chain.Name))
             .Select(note => note.Backup)
             .OfType<string>();
-        return place.Backups.Except(earlier)
+        return place.Backups.Except(earlier).Except(place.CutBackups)
             .Where(name => IsNewer(name) && place.ChainOf(name) is null)
             .MaxBy(static name => BackupName.TimeOf(name));
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Values;
@@ -58,6 +59,26 @@ internal static class RestoreText
         string[] target = options.Target.Length > 0 ? [options.Target] : [];
         IEnumerable<string> file = WordsOf([("config-file", options.ConfigFile)]);
         return CommandText.Of([.. SourceWordsOf(request, source, options), .. file, .. options.MemberFlags, .. target]);
+    }
+
+    /// <summary>Says why the newest file of a folder is not taken, and gives the command for each choice.</summary>
+    public static string ExplainRefusal(FolderChoice choice, PlaceListing place, FoundBackup newest, SnapshotOptions options)
+    {
+        string cause = choice.Outcome switch
+        {
+            FolderOutcome.LaterChanges => $"The continuous backup has changes that the newest full backup, {newest.Name}, lacks.",
+            FolderOutcome.OtherCluster => $"Several clusters have backups in this location, and the newest, {newest.Name}, may be from the wrong one.",
+            _ => $"{place.Problem} It is therefore not known whether {newest.Name} has the newest data. Try again, or name the file.",
+        };
+        IEnumerable<string> descriptions = choice.Chains.Select(chain => PlaceText.Describe(place, chain, chain.Periods)).Concat(
+            place.Clusters.Where(cluster => cluster.Backups is [{ } last, ..] && choice.Backups.Contains(last.Name)).Select(PlaceText.DescribeLastBackup));
+        IEnumerable<string> commands = choice.Chains
+            .Select(chain => options.Request with { Chain = chain.Name, At = RestoreMoment.LastOf(chain) })
+            .Where(static request => request.At is not null)
+            .Select(request => CommandOf(request, newest.Place.Address, options))
+            .Concat(choice.Backups.Select(name => CommandOf(options.Request, newest.Place.AddressOf(name), options)));
+        string[] parts = [cause, .. descriptions, PlaceText.DescribeCutBackups(place.CutBackups, newest.Place.Address), PlaceText.ListChoices(commands)];
+        return string.Join('\n', parts.Where(static part => part.Length > 0));
     }
 
     /// <param name="wanted">A time is repeated in UTC, so that a wrong day or time zone shows.</param>

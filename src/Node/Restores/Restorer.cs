@@ -21,7 +21,8 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     /// <summary>A cluster that still runs may prune all files that lead to the target.</summary>
     private const int MaxAttempts = 3;
 
-    private readonly ChainStore _store = new(place);
+    /// <summary>For the files that lead to the target. Notes and comparisons do not pause, since a restore can do without them.</summary>
+    private readonly ChainStore _store = new(place.WithPauses(remark));
 
     public RestoreRules Rules { get; init; } = new();
 
@@ -49,7 +50,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             {
                 PlaceListing content = await PlaceListing.ReadAsync(place, time.GetUtcNow(), cancellation);
                 files.OnListed(content.Stamps);
-                content = content.Chains.Count > 1 ? await content.WithKeyCountsAsync(_store, key, cancellation) : content;
+                content = content.Chains.Count > 1 ? await content.WithKeyCountsAsync(new ChainStore(place), key, cancellation) : content;
                 IReadOnlyList<BackupChain> chains = content.FindChains(request.Chain, place.Address);
                 if (!moment.IsLatest)
                 {

@@ -74,10 +74,34 @@ internal static class SnapshotCommand
             }
         }
 
+        await ExplainSkippedAsync(backup, remarks);
+    }
+
+    private static async Task ExplainSkippedAsync(FoundBackup backup, TextWriter remarks)
+    {
         if (backup.SkippedNames.Count > 0)
         {
             await remarks.WriteLineAsync(
                 $"Skipped as dated in the future: {string.Join(", ", backup.SkippedNames)}. If the clock here is wrong, name the file to use.");
+        }
+    }
+
+    /// <summary>Lets the newest file of a folder pass only if <see cref="FolderRules"/> finds nothing that the user may want instead.</summary>
+    /// <exception cref="IOException">The user must choose.</exception>
+    private static async Task RequireClearChoiceAsync(FoundBackup backup, SnapshotOptions options, TextWriter remarks)
+    {
+        await ExplainSkippedAsync(backup, remarks);
+        PlaceListing place = await ReadPlaceAsync(backup.Place);
+        FolderChoice choice = FolderRules.Judge(place, backup.Name);
+        if (choice.Outcome != FolderOutcome.Newest)
+        {
+            throw new IOException(RestoreText.ExplainRefusal(choice, place, backup, options));
+        }
+
+        await remarks.WriteLineAsync($"The newest backup there is {backup.Address}.");
+        if (place.UnusableNotes is [{ } note, ..])
+        {
+            await remarks.WriteLineAsync($"{note.Problem} That note may have shown backups of another cluster.");
         }
     }
 
@@ -115,8 +139,8 @@ internal static class SnapshotCommand
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // A full backup does not need the folders beside it.
-            return PlaceListing.Empty;
+            // A named file does not need the folders beside it.
+            return PlaceListing.Empty with { UnusableNotes = [FileVerdict.OfUnread(place.Address, error) with { IsOfFolder = true }] };
         }
     }
 
@@ -147,9 +171,11 @@ internal static class SnapshotCommand
     private static async Task<string> RunOnFileAsync(SnapshotOptions options, BackupKey? key, ScratchFiles scratch, TextWriter remarks)
     {
         FoundBackup backup = await BackupPlaces.FindAsync(options.File, options.S3, TimeProvider.System.GetUtcNow(), CancellationToken.None);
-        await ExplainChoiceAsync(backup, offersAt: options.Action != "status", remarks);
+        await (backup.IsNewest && options.Action != "status"
+            ? RequireClearChoiceAsync(backup, options, remarks)
+            : ExplainChoiceAsync(backup, offersAt: false, remarks));
         var reader = new StoredBackup(backup.Address, key);
-        await using Stream stored = await backup.Place.OpenAsync(backup.Name, CancellationToken.None);
+        await using Stream stored = await backup.Place.WithPauses(remarks.WriteLine).OpenAsync(backup.Name, CancellationToken.None);
         if (options.Action == "download")
         {
             return await reader.UnpackAsync(

@@ -71,7 +71,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
     /// <summary>File with the secret of an encrypted backup; null for an unencrypted backup.</summary>
     public string? KeyFile { get; private set; }
 
-    public S3Settings S3 { get; private set; } = S3Settings.ForCommand();
+    public S3Settings S3 { get; private set; } = new(Endpoint: null, Region: null);
 
     /// <summary>The moment to restore from a continuous backup; null to restore a full backup as it is.</summary>
     public RestoreMoment? At { get; private set; }

@@ -145,10 +145,14 @@ internal sealed class MaintenanceService(
         return await downgrade.ExecuteAsync(request, context);
     }
 
-    /// <summary>Streams the state that this member has applied. Works without a leader, when a backup may be needed most, and on a learner.</summary>
+    /// <summary>
+    /// Streams a state with all writes that were acknowledged before the call. A member that has no leader, as after a divergence, gives
+    /// the state that it has applied, because a backup is needed most then. Works on a learner too.
+    /// </summary>
     public async IAsyncEnumerable<SnapshotResponse> SnapshotAsync(SnapshotRequest request, CallContext context)
     {
         await keys.WaitForStateAsync(context);
+        await reads.WaitWhileLeaderExistsAsync(context.Cancellation);
         await authorizer.RequireRootAsync(context);
         await foreach (SnapshotResponse response in backup.ReadAsync(context.Cancellation))
         {

@@ -197,7 +197,7 @@ internal sealed class RecoveryOptions
         [
             RecoverySteps.Stop(restored),
             .. restored.Select(member => RecoverySteps.SetAsideByHand(member.Name)),
-            .. UnfinishedRestore.ListRestores(_kept.State.RestoredFrom!, restored, founders, _facts),
+            .. UnfinishedRestore.ListRestores(_kept, restored, founders, _facts),
             RecoverySteps.Start([.. MembersOf(stopped), .. restored]),
         ];
         return new RecoveryOption(_kept, Remedy.FinishRestore, steps) { LastResort = _kept.IsBlank ? null : Force() };

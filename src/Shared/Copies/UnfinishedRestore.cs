@@ -57,15 +57,16 @@ internal static class UnfinishedRestore
     /// <summary>The steps that restore the missing founders. Only the operator knows their directories.</summary>
     /// <param name="founders">All founders, with the names that they run under.</param>
     public static IEnumerable<RecoveryStep> ListRestores(
-        RestoreSource source, IEnumerable<KnownMember> missing, IEnumerable<KnownMember> founders, RecoveryFacts facts)
+        DataCopy restored, IEnumerable<KnownMember> missing, IEnumerable<KnownMember> founders, RecoveryFacts facts)
     {
+        RestoreSource source = restored.State.RestoredFrom!;
         string? known = facts.Copies.Where(copy => IsSource(copy, source)).Select(copy => ArgumentsOf(copy, source)).FirstOrDefault();
         string unknown = source.Chain.Length > 0
             ? CommandText.Of("LOCATION", "--chain", source.Chain, "--at", source.Moment)
             : CommandText.Of($"LOCATION/{source.Backup}");
         string bump = (source.StartRevision - source.Revision).ToString(CultureInfo.InvariantCulture);
         return missing.Select(member => RecoverySteps.RestoreFounder(
-            member, founders, $"{known ?? unknown} --bump-revision {bump}", knowsLocation: known is not null));
+            member, founders, $"{known ?? unknown} --bump-revision {bump}", knowsLocation: known is not null, restored.State.ClusterId));
     }
 
     private static bool MayHaveHadLeader(DataCopy copy) =>

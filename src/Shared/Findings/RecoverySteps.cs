@@ -342,7 +342,9 @@ public static partial class RecoverySteps
     /// <summary>Restores a member that a restore of its cluster has left out.</summary>
     /// <param name="source">The arguments that select the state, quoted for a shell.</param>
     /// <param name="knowsLocation">False if <paramref name="source"/> has the placeholder LOCATION.</param>
-    public static RecoveryStep RestoreFounder(KnownMember member, IEnumerable<KnownMember> founders, string source, bool knowsLocation)
+    /// <param name="clusterId">It depends on the restored state and on the token, so it shows a mistake in either.</param>
+    public static RecoveryStep RestoreFounder(
+        KnownMember member, IEnumerable<KnownMember> founders, string source, bool knowsLocation, ulong clusterId)
     {
         string cluster = string.Join(',', founders.SelectMany(founder => founder.PeerUrls.Select(url => $"{founder.Name}={url}")));
         string target = CommandText.Of(
@@ -350,7 +352,8 @@ public static partial class RecoverySteps
             "--initial-cluster", cluster);
         string text = $"Restore {member.Name} on its machine. Replace DIRECTORY with its data directory, and add its --wal-dir, if it has one. "
             + (knowsLocation ? "" : "Replace LOCATION with the backup location, and add the flags for its key and its S3 store. ")
-            + "If the first restore had --root-password-file or --initial-cluster-token, repeat them with the same password and token";
+            + "If the first restore had --root-password-file or --initial-cluster-token, repeat them with the same password and token. "
+            + $"The command must print 'cluster {clusterId:x}'. Otherwise the backup or the token differs, and the member must not be started";
         return new(StepKind.Restore, [member.Name], text, $"webetcd snapshot restore {source} {target}");
     }
 

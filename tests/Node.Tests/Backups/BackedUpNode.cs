@@ -45,6 +45,14 @@ internal sealed class BackedUpNode(AuthNode node, string directory, ShiftedTime 
         return started;
     }
 
+    /// <summary>Leaves a cluster without keys that starts beside any backups, because it has granted a lease elsewhere.</summary>
+    public static async Task FoundElsewhereAsync(string directory)
+    {
+        AuthNode node = await AuthNode.StartAsync(directory, []);
+        await node.Get<ILeaseService>().GrantAsync(new LeaseGrantRequest { TTL = 3600 }, CallContext.None);
+        await node.StopAsync();
+    }
+
     /// <summary>All that a restore must bring back.</summary>
     public static string Describe(EtcdStateMachine machine)
     {

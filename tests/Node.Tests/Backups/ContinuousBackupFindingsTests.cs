@@ -14,10 +14,16 @@ public sealed class ContinuousBackupFindingsTests
         UnsavedTime = TimeSpan.FromMinutes(2),
     };
 
+    [Theory]
+    [InlineData(20_000, 0)]
+    [InlineData(20_001, 1)]
+    public void Changes_from_before_the_start_of_the_backup_get_the_usual_time(int runMs, int count) =>
+        Assert.Equal(count, ContinuousBackupFindings.Of(WithoutBase, DateTimeOffset.UnixEpoch, TimeSpan.FromMilliseconds(runMs)).Count());
+
     [Fact]
     public void A_restored_member_does_not_report_the_skipped_revisions_as_unsaved_changes()
     {
-        Finding finding = Assert.Single(ContinuousBackupFindings.Of(WithoutBase, DateTimeOffset.UnixEpoch));
+        Finding finding = Assert.Single(ContinuousBackupFindings.Of(WithoutBase, DateTimeOffset.UnixEpoch, TimeSpan.MaxValue));
         Assert.EndsWith("so a disaster may lose all of them.", finding.Cause, StringComparison.Ordinal);
     }
 
@@ -25,7 +31,7 @@ public sealed class ContinuousBackupFindingsTests
     public void A_member_that_starts_without_a_quorum_neither_calls_saved_changes_lost_nor_blames_the_place()
     {
         ContinuousBackupState state = WithoutBase with { IsWithoutLeader = true, Problem = "etcdserver: request timed out" };
-        Finding finding = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch));
+        Finding finding = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch, TimeSpan.MaxValue));
         Assert.EndsWith("does not know what a disaster would lose.", finding.Cause, StringComparison.Ordinal);
         Assert.StartsWith("This member has no leader, so resolve that first.", finding.NextStep, StringComparison.Ordinal);
     }

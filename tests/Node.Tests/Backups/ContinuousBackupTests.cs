@@ -84,11 +84,10 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(marks[^1].State, await RestoreAsync("latest"));
         Assert.Empty(member.Findings);
         Assert.Contains("revision 1000000007,", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")), StringComparison.Ordinal);
-        Assert.Contains("add --at latest", await RunAsync(0, "restore", Place, "--data-dir", PathOf("full")), StringComparison.Ordinal);
     }
 
     [Fact]
-    public async Task Every_command_that_takes_only_the_full_backup_says_that_changes_are_left_out()
+    public async Task No_command_silently_takes_only_the_full_backup()
     {
         await using BackedUpNode member = await StartAsync();
         await member.PutAsync("key");
@@ -101,8 +100,17 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
 
         Assert.NotNull(Assert.IsType<OpenedBackup>(console.Current).AsOf);
         Assert.Contains("add --at latest", remarks.ToString(), StringComparison.Ordinal);
-        Assert.Contains("changes are not included", await RunAsync(0, "download", Place, PathOf("copy.db")), StringComparison.Ordinal);
         Assert.Contains("changes are not included", await RunAsync(0, "status", Place), StringComparison.Ordinal);
+        Assert.Contains($"--at latest {PathOf("copy.db")}", await RunAsync(1, "download", Place, PathOf("copy.db")), StringComparison.Ordinal);
+
+        string refusal = await RunAsync(1, "restore", Place, "--data-dir", PathOf("full"));
+        string[] choices = refusal.TrimEnd().Split("\n  webetcd snapshot ")[1..];
+        Assert.Equal(2, choices.Length);
+        foreach ((string choice, string count) in choices.Zip(["It has 1 key", "It has 0 keys"]))
+        {
+            Assert.Contains(count, await RunAsync(0, ShellWords.Of(choice)), StringComparison.Ordinal);
+            Directory.Delete(PathOf("full"), recursive: true);
+        }
     }
 
     [Fact]
@@ -541,7 +549,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         await member.PutAsync("while the bucket is down");
         await member.StepAsync();
         Assert.Equal(1, member.Backup.State.UnsavedRevisions);
-        Assert.Contains("lack the required permission", member.Backup.State.Problem, StringComparison.Ordinal);
+        Assert.Contains("lack a permission", member.Backup.State.Problem, StringComparison.Ordinal);
         bucket.Server.Fault = _ => null;
         await member.SettleAsync();
         Assert.Equal(0, member.Backup.State.Gaps);

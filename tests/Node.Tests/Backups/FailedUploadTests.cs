@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Testing;
@@ -13,6 +14,7 @@ namespace WebEtcd.Node.Tests.Backups;
 public sealed class FailedUploadTests : IDisposable
 {
     private static readonly S3Fault Broken = new(400, "BadRequest");
+    private static readonly S3Fault Missing = new(404, "NoSuchKey");
 
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("webetcd-uploads-");
     private readonly ShiftedTime _time = new();
@@ -191,6 +193,89 @@ public sealed class FailedUploadTests : IDisposable
         await member.StepAsync();
 
         Assert.Equal(0, member.Backup.State.UnsavedRevisions);
+    }
+
+    [Theory]
+    [InlineData(20, false)]
+    [InlineData(30, true)]
+    public async Task A_piece_that_is_readable_late_is_continued_and_one_that_stays_missing_is_replaced(int seconds, bool isLost)
+    {
+        await using BackedUpNode member = await BackedUpNode.StartAsync(Data, _time, _flags);
+        string[] before = Files(".changes");
+        Fail("GET", ".changes", Missing);
+        await member.PutAsync("key");
+        await member.StepAsync();
+        await member.PutAsync("key");
+        _time.Pass(TimeSpan.FromSeconds(seconds));
+        await member.StepAsync();
+        string late = Assert.Single(Files(".changes").Except(before));
+        Assert.Equal((2, isLost), (member.Backup.State.UnsavedRevisions, member.Backup.State.Problem is not null));
+
+        _bucket.Server.Fault = _ => null;
+        await member.SettleAsync();
+
+        ChainFile next = ChainFile.Parse(Path.GetFileName(Assert.Single(Files(".changes").Except([.. before, late]))))!;
+        Assert.Equal((isLost ? 1 : 2, 3), (next.From.Revision, next.To.Revision));
+    }
+
+    [Fact]
+    public async Task A_base_is_saved_once_although_every_file_of_the_chain_is_readable_late()
+    {
+        await using BackedUpNode member = await BackedUpNode.StartAsync(Data, _time, _flags);
+        _time.Shift(TimeSpan.FromSeconds(2));
+        member.FullBackups.RequestBackup();
+        await Patience.UntilAsync(() => !member.FullBackups.IsBusy);
+        int earlier = _bucket.Server.Requests.Count();
+        HashSet<string> seen = [.. _bucket.Server.Requests];
+        _bucket.Server.Fault = request => (Matches(request, "GET", ".changes") || Matches(request, "GET", ".base")) && IsNew(request) ? Missing : null;
+
+        for (int step = 0; step < 6; step++)
+        {
+            await member.PutAsync("key");
+            _time.Pass(TimeSpan.FromSeconds(2));
+            await member.Backup.StepAsync(isForced: false, TestContext.Current.CancellationToken);
+            Assert.Null(member.Backup.State.Problem);
+        }
+
+        Assert.Single(_bucket.Server.Requests.Skip(earlier), request => Matches(request, "PUT", ".base"));
+
+        bool IsNew(string request)
+        {
+            lock (seen)
+            {
+                return seen.Add(request);
+            }
+        }
+    }
+
+    [Fact]
+    public async Task A_stop_does_not_wait_for_a_piece_that_is_not_readable_yet()
+    {
+        await using BackedUpNode member = await BackedUpNode.StartAsync(Data, _time, _flags);
+        Fail("GET", ".changes", Missing);
+        await member.PutAsync("key");
+        await member.StepAsync();
+        await member.PutAsync("key");
+
+        await member.Backup.SaveLastChangesAsync();
+
+        Assert.Single(Files(".changes").Select(path => ChainFile.Parse(Path.GetFileName(path))), file => file is { From.Revision: 1, To.Revision: 3 });
+    }
+
+    [Fact]
+    public async Task A_full_backup_that_is_readable_late_is_not_taken_again()
+    {
+        await using AuthNode node = await StartScheduledAsync(keepCount: 5);
+        Fail("GET", ".db", Missing);
+        BackupJobs jobs = await AttemptAsync(node);
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            jobs.Full.RequestBackup();
+            await jobs.Full.StepAsync(TestContext.Current.CancellationToken);
+            _bucket.Server.Fault = _ => null;
+        }
+
+        Assert.Equal($"bucket/f/{jobs.Full.LastSaved!.Name}", Assert.Single(Backups));
     }
 
     [Fact]

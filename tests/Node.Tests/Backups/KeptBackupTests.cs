@@ -54,6 +54,7 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
 
         string[] files = [.. FullBackups, .. Directory.GetFiles(Path.Combine(Place, ChainStore.Folder))];
         _time.Shift(TimeSpan.FromMinutes(2));
+        await FoundElsewhereAsync(PathOf("empty"));
         await using BackedUpNode empty = await StartAsync("empty", "--backup-keep=1");
         for (int i = 0; i < 3; i++)
         {

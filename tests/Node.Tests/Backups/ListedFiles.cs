@@ -1,6 +1,7 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
+using WebEtcd.Node.Restores;
 
 namespace WebEtcd.Node.Tests.Backups;
 
@@ -88,6 +89,10 @@ internal sealed class ListedFiles
         UnreadEnds = UnreadEnds,
         Absences = Absences,
     };
+
+    /// <summary>What a command reads.</summary>
+    public PlaceListing ToListing() =>
+        PlaceListing.Of(List().Files, new NoteListing([.. Notes.OrderBy(stored => stored.Note.TimeMs)], []), DateTimeOffset.MaxValue.AddDays(-1));
 
     public Ownership Judge(OwnCluster? own = null) => new(List(), own ?? Cluster);
 }

@@ -29,7 +29,7 @@ public sealed class PieceSpaceTests
 
         space.Take(100 * MiB, 0);
         var state = new ContinuousBackupState("/backups", IsStandby: false) { Shortage = space.FindShortage(0) };
-        string cause = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch)).Cause;
+        string cause = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch, TimeSpan.MaxValue)).Cause;
         Assert.Equal("The changes of about the last hour took 200 MiB, and /backups has 1000 MiB left.", cause);
         Assert.Null(space.FindShortage(HourMs));
     }

@@ -7,7 +7,7 @@ public sealed class S3CallsTests
     [Fact]
     public async Task A_connection_that_times_out_is_an_ordinary_failure_without_a_pause()
     {
-        S3Calls calls = new(new S3Address("bucket", "a.db"), S3Settings.ForCommand());
+        S3Calls calls = new(new S3Address("bucket", "a.db"), new S3Settings(Endpoint: null, Region: null));
 
         // The library unwraps this exception from the cancellation that the runtime throws.
         IOException error = await Assert.ThrowsAsync<IOException>(

@@ -187,12 +187,12 @@ public sealed class S3PlaceTests : IDisposable
     }
 
     [Theory]
-    [InlineData(403, "AccessDenied", "the credentials lack the required permission")]
+    [InlineData(403, "AccessDenied", "the credentials lack a permission or are wrong, or a quota is used up")]
     [InlineData(403, "InvalidObjectState", "the file is archived")]
     [InlineData(403, "AllAccessDisabled", "the account or the bucket is disabled")]
     [InlineData(403, "SignatureDoesNotMatch", "it rejects the credentials")]
     [InlineData(404, "NoSuchBucket", "there is no such bucket")]
-    [InlineData(400, "AuthorizationHeaderMalformed", "the bucket is in another region")]
+    [InlineData(400, "AuthorizationHeaderMalformed", "the bucket is in another region; set --backup-s3-region, or --s3-region for a command")]
     [InlineData(500, "InternalError", "the store answers 500 (InternalError)")]
     [InlineData(400, "KMS.DisabledException", "the store answers 400 (KMS.DisabledException)")]
     [InlineData(400, "<" + S3Server.Secret + ">", "the store answers 400")]

@@ -208,13 +208,6 @@ public sealed class S3TransferTests : IDisposable
     }
 
     [Fact]
-    public void Commands_pause_and_members_do_not()
-    {
-        Assert.NotNull(SnapshotOptions.Parse(["list", "s3://bucket/f", "--s3-region=here"]).S3.Pauses);
-        Assert.Null(NodeOptionsParser.Parse([], new Dictionary<string, string?>()).Options!.Backups.S3.Pauses);
-    }
-
-    [Fact]
     public async Task An_empty_object_is_an_empty_file()
     {
         _server.Files[FilePath] = [];
@@ -292,7 +285,7 @@ public sealed class S3TransferTests : IDisposable
         _place.SaveAsync("a.db", new ReadOnlyMemory<byte>[] { new byte[LargeBytes] }.ToAsyncEnumerable(), check: null, Cancellation);
 
     private IBackupPlace OpenForCommand(PauseLog pauses) =>
-        BackupPlaces.Open("s3://bucket/f", new S3Settings(new Uri(_server.Url), null) { Time = pauses, Pauses = new(pauses.Remarks) });
+        BackupPlaces.Open("s3://bucket/f", new S3Settings(new Uri(_server.Url), null) { Time = pauses }).WithPauses(pauses.Remarks.WriteLine);
 
     private Task<byte[]> DownloadAsync() => DownloadAsync(_place);
 

@@ -247,7 +247,7 @@ public sealed class LatestChainTests : IDisposable
 
     private async Task<string> ChooseAsync(Founders? founders = null, FileVerdict? note = null)
     {
-        var place = new PlaceListing(_chains, [.. Founding.Group(_notes).Select(founding => SavedCluster.Of(founding, []))], [])
+        var place = new PlaceListing(_chains, [.. Founding.Group(_notes).Select(founding => SavedCluster.Of(founding, [], []))], [])
         {
             UnusableNotes = note is null ? [] : [note],
         };

@@ -128,6 +128,7 @@ public sealed partial class RestoreCommandTests : IDisposable
         }
 
         _time.Shift(TimeSpan.FromMinutes(5));
+        await BackedUpNode.FoundElsewhereAsync(PathOf("empty"));
         await using (BackedUpNode empty = await StartAsync("empty"))
         {
             Assert.Contains("It has 2 keys", await RestoreAsync(["--at=latest"]), StringComparison.Ordinal);

@@ -24,6 +24,8 @@ public sealed class UnfinishedRestoreTests
         Assert.Equal(["Stop n2 n3", "SetAside n2", "SetAside n3", "Restore n2", "Restore n3", "Start n2 n3"], StepsOf(option));
         Assert.Equal($"webetcd snapshot restore LOCATION --chain 00c1 --at 20@25 --bump-revision 100 {Target}", option.Steps[3].Command);
         Assert.Matches("Replace LOCATION .* --root-password-file", option.Steps[3].Text);
+        Assert.All(option.Steps.Where(step => step.Kind == StepKind.Restore), step =>
+            Assert.Contains($"must print 'cluster {Restored(1).State.ClusterId:x}'", step.Text, StringComparison.Ordinal));
         Assert.Equal(Remedy.Force, option.LastResort?.Remedy);
     }
 

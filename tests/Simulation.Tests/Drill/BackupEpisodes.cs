@@ -85,6 +85,7 @@ internal sealed class BackupEpisodes(DrillWorld world, DrillChecks checks, Drill
             return;
         }
 
+        CheckRestoreOfFolder();
         RestoredVolume first = RestoreHostByHost(saved, triesLatest: world.Backups.IsContinuous);
         if (world.Scheduler.Chance(40))
         {
@@ -103,7 +104,20 @@ internal sealed class BackupEpisodes(DrillWorld world, DrillChecks checks, Drill
         checks.ClusterId = world.Production[0].Volume.ClusterId;
     }
 
-    /// <summary>The services start without their data, and take more backups than they keep. Sometimes they lose their volumes again.</summary>
+    /// <summary>If a restore of the folder chooses by itself, it must choose the lost cluster's last saved state.</summary>
+    public void CheckRestoreOfFolder()
+    {
+        RestoreCall? call = tool.ChooseFromFolder();
+        world.Checks.Count(call is null ? "the restore of the folder asked" : "the restore of the folder chose by itself");
+
+        // A name has whole seconds, so the newest backup of another member may have one more write.
+        if (call is not null && tool.ReadKeys(call) is { } keys && checks.Owed.Except(keys).Count() > (world.Backups.IsContinuous ? 0 : 1))
+        {
+            DrillChecks.Fail($"the restore of the folder silently takes {call.File}, which lacks {checks.Owed.Except(keys).First()}");
+        }
+    }
+
+    /// <summary>The services start without their data, as if they could not read the backups then. They take more backups than they keep. Sometimes they lose their volumes again.</summary>
     private void StartEmpty()
     {
         checks.AreWritesPaused = world.Scheduler.Chance(40);

@@ -6,6 +6,7 @@ using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
+using WebEtcd.Node.Restores;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Simulation.Tests.Joining;
@@ -37,6 +38,7 @@ internal sealed class DrillWorld : JoinWorld
 
     private readonly Dictionary<SimulatedMember, BackupJobs> _backups = [];
     private readonly Dictionary<Volume, (string Message, long AtUs)> _exits = [];
+    private readonly Dictionary<Pod, Func<ContinuousBackup, Task>> _stops = [];
 
     /// <param name="size">With five pods there is no host for a clone or a test copy.</param>
     public DrillWorld(int seed, DrillPlant plant, int size = Size, DrillSettings? backups = null)
@@ -123,6 +125,12 @@ internal sealed class DrillWorld : JoinWorld
         return sources.SelectMany(source => source?.FindProblems() ?? []).Where(finding => finding.Level > FindingLevel.Advice);
     }
 
+    /// <summary>Runs in place of the next step of the pod's continuous backup.</summary>
+    public void AtNextBackupStep(Pod pod, Func<ContinuousBackup, Task> stop) => _stops[pod] = stop;
+
+    public override Task<PlaceListing> ReadBackupsAsync(Pod pod, CancellationToken cancellation) =>
+        PlaceListing.ReadAsync(PlaceOf(pod), pod.Host.Time.GetUtcNow(), cancellation);
+
     public override string NameOf(Pod pod) => Production.Contains(pod) ? pod.Name : pod == Clone ? CloneName : Pods[0].Name;
 
     public override void OnProposed(MemberLife life, ConfChange change) => Damage?.OnProposed(life, change);
@@ -182,12 +190,9 @@ internal sealed class DrillWorld : JoinWorld
         NodeRuntime node = life.Runtime;
         MemberTime time = pod.Host.Time;
         var settings = new BackupSettings(NameOf(pod), new BackupPace(Backups.Interval, null), Backups.IsContinuous, Backups.KeepCount);
-        var place = new SimulatedPlace(Bucket, time, maxMs => pod == CutFromBucket
-            ? Task.FromException(new IOException("the bucket cannot be reached"))
-            : Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, maxMs)), time));
         BackupJobs backups = _backups[pod.Host] = new BackupJobs(
             Plant.SettingsOf(settings),
-            place,
+            PlaceOf(pod),
             new SimulatedBackupMember(node),
             life.State,
             node.Consensus.State.Pressure,
@@ -201,7 +206,9 @@ internal sealed class DrillWorld : JoinWorld
         life.Threads.Run(() => RepeatAsync(time, () => life.Services.Reports.StepAsync(CancellationToken.None)));
         if (backups.Continuous is { } continuous)
         {
-            life.Threads.Run(() => RepeatAsync(time, () => continuous.StepAsync(isForced: false, CancellationToken.None)));
+            life.Threads.Run(() => RepeatAsync(time, () => _stops.Remove(pod, out Func<ContinuousBackup, Task>? stop)
+                ? stop(continuous)
+                : continuous.StepAsync(isForced: false, CancellationToken.None)));
         }
     }
 
@@ -249,6 +256,10 @@ internal sealed class DrillWorld : JoinWorld
         _exits[pod.Volume] = (failure.Message, Scheduler.NowUs);
         LosePower(life.Member, life, CrashStyle.KeepAll);
     }
+
+    private SimulatedPlace PlaceOf(Pod pod) => new(Bucket, pod.Host.Time, maxMs => pod == CutFromBucket
+        ? Task.FromException(new IOException("the bucket cannot be reached"))
+        : Task.Delay(TimeSpan.FromMilliseconds(Scheduler.Random.Next(1, maxMs)), pod.Host.Time));
 
     private bool IsTestCopy(Pod pod) => pod == TestCopy && !Production.Contains(pod);
 

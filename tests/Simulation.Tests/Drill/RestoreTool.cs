@@ -71,6 +71,15 @@ internal sealed class RestoreTool(DrillWorld world)
         ? [.. LastRefusal.Split("\n  --chain ").Skip(1).Select(flags => RestoreCall.Parse($"place --chain {flags}"))]
         : [];
 
+    /// <summary>The file that a restore of the folder takes without --at; null if it asks, or finds none.</summary>
+    public RestoreCall? ChooseFromFolder()
+    {
+        PlaceListing place = List();
+        return place.Backups.MaxBy(name => BackupName.TimeOf(name)) is { } newest && FolderRules.Judge(place, newest).Outcome == FolderOutcome.Newest
+            ? new RestoreCall(new RestoreRequest(), newest)
+            : null;
+    }
+
     /// <summary>Returns null if the restore is refused.</summary>
     public RestoredVolume? Restore(Pod pod, RestoreCall call)
     {

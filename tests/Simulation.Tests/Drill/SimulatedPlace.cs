@@ -1,5 +1,7 @@
+using System.Text.Json;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 
 namespace WebEtcd.Simulation.Tests.Drill;
 
@@ -57,6 +59,11 @@ internal sealed class Bucket(DrillPlant plant)
             byte[] encrypted = [.. parts.ToBlockingEnumerable().SelectMany(part => part.ToArray())];
             Files.Remove(path);
             Files[path.StartsWith(ChainStore.Folder, StringComparison.Ordinal) ? $"{path}.enc" : path] = (encrypted, changedAt);
+            foreach (string notePath in Files.Keys.Where(other => other.StartsWith($"{NoteStore.Folder}/{path}.", StringComparison.Ordinal)).ToList())
+            {
+                ClusterNote note = JsonSerializer.Deserialize(Files[notePath].Bytes, NoteJson.Default.ClusterNote)! with { Bytes = encrypted.Length };
+                Files[notePath] = (JsonSerializer.SerializeToUtf8Bytes(note, NoteJson.Default.ClusterNote), Files[notePath].ChangedAt);
+            }
         }
     }
 

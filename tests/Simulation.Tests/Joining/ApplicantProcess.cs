@@ -58,6 +58,7 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
             Random = new Random(_world.Scheduler.Random.Next()),
             CreateUrlMatcher = static () => new PeerUrlMatcher(0, static _ => [], static () => { }),
             ReadLoneMember = _world.Plant.ReadLoneMember,
+            ReadBackups = cancellation => _world.ReadBackupsAsync(_pod, cancellation),
             CreateUrlProbe = static _ => throw new NotSupportedException("A simulated pod names its peer URL."),
         };
         MemberStart start = _pod.Start = new MemberStart(_options, Settings, environment, NullLogger.Instance);

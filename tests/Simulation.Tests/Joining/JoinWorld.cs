@@ -2,6 +2,7 @@ using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Restores;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
@@ -51,6 +52,9 @@ internal class JoinWorld : SimulatedWorld
     /// <summary>The --initial-cluster-token of later starts without --join.</summary>
     public string Token { get; set; } = "etcd-cluster";
 
+    /// <summary>Further flags for the steps before a node opens.</summary>
+    public string[] StartFlags { get; set; } = [];
+
     /// <summary>All faults have ended.</summary>
     public bool IsCalm { get; set; }
 
@@ -80,6 +84,9 @@ internal class JoinWorld : SimulatedWorld
         $"--initial-cluster={string.Join(',', members.Select(member => $"{NameOf(member)}={HostAddresses.UrlOf(member.HostName)}"))}",
         "--allow-insecure-listen",
     ];
+
+    /// <summary>Called only for a start that has <see cref="StartFlags"/> with a backup location.</summary>
+    public virtual Task<PlaceListing> ReadBackupsAsync(Pod pod, CancellationToken cancellation) => throw new NotSupportedException("No backups.");
 
     public IJoinNetwork NetworkOf(ApplicantProcess process, Pod pod) => NetworkOf(process, pod, process.Settings);
 
@@ -321,7 +328,8 @@ internal class JoinWorld : SimulatedWorld
                 .. ClusterFlagsOf(pod, members),
                 $"--initial-cluster-state={(pod.AddedTo is null ? "new" : "existing")}", $"--initial-cluster-token={Token}",
             ];
-        return NodeSizes.Parse([.. NodeSizes.FlagsOf(Settings, Scenario.MaxLearners), .. clusterFlags, $"--force-new-cluster={pod.ForcesCluster}"]);
+        return NodeSizes.Parse(
+            [.. NodeSizes.FlagsOf(Settings, Scenario.MaxLearners), .. clusterFlags, .. StartFlags, $"--force-new-cluster={pod.ForcesCluster}"]);
     }
 
     /// <summary>Half of the starts get another address, which may be that of a pod that is down.</summary>

@@ -57,8 +57,8 @@ internal sealed class ChainStore(IBackupPlace place)
     }
 
     /// <inheritdoc cref="ReadBack.RetryAsync"/>
-    public Task<bool?> RetryReadBackAsync(ChainFile file, BackupKey? key, bool isUploaded, CancellationToken cancellation) =>
-        ReadBack.RetryAsync(Files, file.Name, isUploaded, stored => VerifyAsync(file, stored, key, onRead: null, cancellation), cancellation);
+    public Task<bool?> RetryReadBackAsync(ChainFile file, BackupKey? key, TimeSpan? sinceUpload, CancellationToken cancellation) =>
+        ReadBack.RetryAsync(Files, file.Name, sinceUpload, stored => VerifyAsync(file, stored, key, onRead: null, cancellation), cancellation);
 
     /// <summary>Returns the frames of a file, the header first.</summary>
     /// <exception cref="DamagedPieceException">The file is damaged or was renamed, or the key is wrong.</exception>

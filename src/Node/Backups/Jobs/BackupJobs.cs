@@ -36,7 +36,7 @@ internal sealed class BackupJobs : IBackupSchedule, IFindingSource, IDisposable
         var keyFile = new BackupKeyFile(settings.KeyFile);
         _surveyor = new PlaceSurveyor(settings, place, member, machine, keyFile, _time, logger);
         var notes = new NoteKeeper(_surveyor, member, machine, _time, random);
-        var backups = new MemberBackups(settings, place, _surveyor, notes, keyFile, member.Scratch, random);
+        var backups = new MemberBackups(settings, place, _surveyor, notes, keyFile, member.Scratch, _time, random);
         Full = new ScheduledBackups(settings, backups, _surveyor, notes, member, events, _time, logger);
         if (settings.IsContinuous)
         {
@@ -60,7 +60,7 @@ internal sealed class BackupJobs : IBackupSchedule, IFindingSource, IDisposable
     [
         .. Full.FindProblems(),
         .. _surveyor.FindProblems(),
-        .. Continuous is { } continuous ? ContinuousBackupFindings.Of(continuous.State, _time.GetUtcNow()) : [],
+        .. Continuous is { } continuous ? ContinuousBackupFindings.Of(continuous.State, _time.GetUtcNow(), continuous.RunTime) : [],
     ];
 
     /// <summary>The latest states in the place. It needs no quorum.</summary>

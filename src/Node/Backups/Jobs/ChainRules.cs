@@ -37,6 +37,9 @@ internal static class ChainRules
     private const long MinBackupDelayMs = 10_000;
     private const long MaxBackupDelayMs = 600_000;
 
+    /// <summary>The state of an empty store.</summary>
+    private static readonly BackupPosition Beginning = new(0, 1, 0);
+
     public static bool IsPausedByFailure(ChainState state, MemberMoment now) => state.Failure is { } failure && now.NowMs < failure.RetryAtMs;
 
     public static bool IsListingDue(ChainState state, MemberMoment now) =>
@@ -156,6 +159,35 @@ internal static class ChainRules
         CompleteAtMs = startedAtMs,
         Due = state.Due with { PieceMs = startedAtMs + (bytes > LargePieceBytes ? 0 : PieceIntervalMs) },
     };
+
+    /// <summary>The file of a failed attempt has proved intact. The next piece follows it, and the next listing shows a base.</summary>
+    public static ChainState OnFileFound(ChainState state, ChainFile file) =>
+        file.Backup is not null ? ListSoon(state)
+        : file.Chain == state.Chain && file.From == state.Position ? OnPieceSaved(state, file.To, bytes: 0, state.CompleteAtMs)
+        : state;
+
+    /// <summary>A writer knows what the place has. Another member knows only what it had at the last listing.</summary>
+    public static bool NeedsListingAtStop(ChainState state, MemberMoment now) =>
+        state.Role != ChainRole.Writing && HasChangesAfter(state.Position ?? Beginning, now.Changes);
+
+    /// <summary>What a stopping member saves. A member has applied all writes that it has acknowledged, so the members together save all.</summary>
+    /// <param name="place">Null unless <see cref="NeedsListingAtStop"/>.</param>
+    public static LastPiece ChooseLastPiece(ChainState state, MemberMoment now, Ownership? place)
+    {
+        if (place is null)
+        {
+            return HasPieceToSave(state, now) ? new LastPiece.Due(state.Chain!.Value, state.Position!) : new LastPiece.NotNeeded();
+        }
+
+        // A chain that is ahead counts as foreign without a quorum, but it lacks nothing that this member has.
+        return ChooseChain(state, now, place) switch
+        {
+            { } chain when chain.Last.To.Index >= now.Changes.Position.Index => new LastPiece.NotNeeded(),
+            { } chain when place.OwnerOf(chain) == Owner.Own =>
+                HasChangesAfter(chain.Last.To, now.Changes) ? new LastPiece.Due(chain.Id, chain.Last.To) : new LastPiece.NotNeeded(),
+            _ => new LastPiece.WithoutChain(),
+        };
+    }
 
     /// <summary>The changes after the position were compacted. The chain goes on later, and needs a new base.</summary>
     public static ChainState OnHistoryLost(ChainState state, MemberMoment now)

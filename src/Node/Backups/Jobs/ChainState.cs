@@ -22,6 +22,9 @@ internal enum ChainRole
 /// <param name="CompleteAtMs">When the place last had all changes, by the monotonic clock.</param>
 internal sealed record ChainState(long CompleteAtMs)
 {
+    /// <summary>When the backup began to run in this process, by the monotonic clock.</summary>
+    public long StartedAtMs { get; } = CompleteAtMs;
+
     public ChainRole Role { get; init; }
 
     /// <summary>Never null while it is <see cref="ChainRole.Writing"/>, like <see cref="Position"/>.</summary>
@@ -73,6 +76,18 @@ internal sealed record ChainState(long CompleteAtMs)
 
     /// <summary>Whether a full backup and the pieces lead to the position.</summary>
     public bool HasBase => Restorable is not null && Position is not null && Restorable.Index >= Position.Index;
+}
+
+/// <summary>What a stopping member does for the continuous backup.</summary>
+internal abstract record LastPiece
+{
+    /// <summary>The place has all changes of this member.</summary>
+    public sealed record NotNeeded : LastPiece;
+
+    public sealed record Due(ulong Chain, BackupPosition From) : LastPiece;
+
+    /// <summary>The member has changes, but the place has no chain of its history.</summary>
+    public sealed record WithoutChain : LastPiece;
 }
 
 /// <summary>When the next actions are due, by the monotonic clock.</summary>

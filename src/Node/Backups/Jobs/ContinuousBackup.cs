@@ -66,6 +66,8 @@ internal sealed partial class ContinuousBackup(
         }
     }
 
+    public TimeSpan RunTime => TimeSpan.FromMilliseconds(clock.NowMs - _state.StartedAtMs);
+
     /// <inheritdoc cref="ChainRules.DelaysCompaction"/>
     public bool DelaysCompaction => ChainRules.DelaysCompaction(_state, _changes);
 
@@ -121,20 +123,29 @@ internal sealed partial class ContinuousBackup(
             _state = ChainRules.OnStep(_state, Now);
 
             // A listing would count the file of a failed attempt as saved.
-            await writer.RetryReadBackAsync(cancellation);
+            bool hasFoundPiece = await RetryReadBackAsync(cancellation);
             bool isOutdated = fullBackups.LatePrunings != _listedPrunings && writer.Cleanup.IsCompleted;
             if (isForced || isOutdated || IsCheckDue || ChainRules.IsListingDue(_state, Now) || HasBaseVanished())
             {
                 await ListAsync(cancellation);
             }
 
-            await SaveIfDueAsync(isForced, cancellation);
+            // If each piece is readable late, the next one would always end the step before the base.
+            if (isForced || !hasFoundPiece)
+            {
+                await SaveIfDueAsync(isForced, cancellation);
+            }
+
             await AddBaseAsync(cancellation);
             if (_state.Failure is not null)
             {
                 _state = _state with { Failure = null };
                 Recovered(logger);
             }
+        }
+        catch (UnreadFileException error) when (error.IsLate)
+        {
+            // The next step reads the file again. Until then, its changes count as unsaved.
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
@@ -149,19 +160,51 @@ internal sealed partial class ContinuousBackup(
         }
     }
 
-    /// <summary>Call it after the last step, when the member stops.</summary>
+    /// <summary>
+    /// Saves what the location lacks, whichever member writes: that one may have stopped before. Call it after the last step, when the
+    /// member stops. It needs no quorum, begins no chain and prunes nothing.
+    /// </summary>
     public async Task SaveLastChangesAsync()
     {
         using var timeout = new CancellationTokenSource(StopTimeout, clock.Time);
         try
         {
-            await SaveIfDueAsync(isForced: true, timeout.Token);
+            RefreshKey();
+            Ownership? place = ChainRules.NeedsListingAtStop(_state, Now) ? await surveyor.SurveyAloneAsync(timeout.Token) : null;
+            switch (ChainRules.ChooseLastPiece(_state, Now, place))
+            {
+                case LastPiece.Due due:
+                    await SavePieceAsync(due.Chain, due.From, timeout.Token);
+                    break;
+                case LastPiece.WithoutChain:
+                    NotSavedAtStop(logger, $"{writer.Address} has no chain that this member can continue.");
+                    break;
+            }
+
             await writer.Cleanup.WaitAsync(timeout.Token);
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             NotSavedAtStop(logger, BackupPlanner.ReasonOf(error));
         }
+    }
+
+    /// <summary>Goes on from the file of a failed attempt, if it is intact after all. Returns whether that was a piece.</summary>
+    private async Task<bool> RetryReadBackAsync(CancellationToken cancellation)
+    {
+        if (await writer.RetryReadBackAsync(cancellation) is not { } file)
+        {
+            return false;
+        }
+
+        _state = ChainRules.OnFileFound(_state, file);
+        if (fullBackups.LastSaved is { } backup && backup.Name == file.Backup)
+        {
+            _handledBackup = backup;
+            fullBackups.OnBaseSaved();
+        }
+
+        return file.Backup is null;
     }
 
     private int CountUnchecked(ChainState state) => state.Listing?.NeededFiles.Count(file => !writer.Checks.IsIntact(file)) ?? 0;
@@ -225,7 +268,7 @@ internal sealed partial class ContinuousBackup(
             RefreshKey();
             if (_state is { Chain: { } chain, Position: { } from })
             {
-                await SavePieceAsync(chain, from, cancellation);
+                await SavePieceOrSkipGapAsync(chain, from, cancellation);
             }
         }
     }
@@ -233,11 +276,16 @@ internal sealed partial class ContinuousBackup(
     private async Task SavePieceAsync(ulong chain, BackupPosition from, CancellationToken cancellation)
     {
         long startedAtMs = clock.NowMs;
+        BackupPosition to = await writer.SavePieceAsync(chain, from, cancellation);
+        _state = ChainRules.OnPieceSaved(_state, to, writer.LastBytes, startedAtMs);
+        machine.Journal!.Trim(to.Index);
+    }
+
+    private async Task SavePieceOrSkipGapAsync(ulong chain, BackupPosition from, CancellationToken cancellation)
+    {
         try
         {
-            BackupPosition to = await writer.SavePieceAsync(chain, from, cancellation);
-            _state = ChainRules.OnPieceSaved(_state, to, writer.LastBytes, startedAtMs);
-            machine.Journal!.Trim(to.Index);
+            await SavePieceAsync(chain, from, cancellation);
         }
         catch (HistoryLostException)
         {

@@ -13,10 +13,11 @@ internal static class ContinuousBackupFindings
     private static readonly TimeSpan GapWarningTime = TimeSpan.FromHours(1);
     private static readonly TimeSpan GapAdviceTime = TimeSpan.FromDays(1);
 
-    public static IEnumerable<Finding> Of(ContinuousBackupState state, DateTimeOffset now)
+    /// <param name="runTime">How long the backup has run. Changes that are older than that were not its delay.</param>
+    public static IEnumerable<Finding> Of(ContinuousBackupState state, DateTimeOffset now, TimeSpan runTime)
     {
         // A stalled member cannot see that another one saves the changes, and its disk has a finding.
-        if (!state.IsMemberStalled && (state.ProblemTime > ToleratedDelay || state.UnsavedTime > ToleratedDelay))
+        if (!state.IsMemberStalled && runTime > ToleratedDelay && (state.ProblemTime > ToleratedDelay || state.UnsavedTime > ToleratedDelay))
         {
             (string cause, string nextStep) = state switch
             {

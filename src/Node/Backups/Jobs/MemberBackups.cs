@@ -10,7 +10,14 @@ namespace WebEtcd.Node.Backups.Jobs;
 /// <summary>Saves and deletes the full backups of one member. One task calls it.</summary>
 /// <param name="scratch">Holds a temporary copy while a backup is verified.</param>
 internal sealed class MemberBackups(
-    BackupSettings settings, IBackupPlace place, PlaceSurveyor surveyor, NoteKeeper notes, BackupKeyFile keyFile, ScratchFiles scratch, Random random)
+    BackupSettings settings,
+    IBackupPlace place,
+    PlaceSurveyor surveyor,
+    NoteKeeper notes,
+    BackupKeyFile keyFile,
+    ScratchFiles scratch,
+    TimeProvider time,
+    Random random)
 {
     private const int MaxNameAttempts = 8;
 
@@ -85,7 +92,7 @@ internal sealed class MemberBackups(
         }
         catch (Exception error) when (hasBegun && place is not DirectoryPlace)
         {
-            _failed = new FailedBackup(name, key, IsUploaded: error is UnreadFileException);
+            _failed = new FailedBackup(name, key, error is UnreadFileException ? time.GetTimestamp() : null);
             throw;
         }
         catch (Exception) when (!cancellation.IsCancellationRequested)
@@ -108,12 +115,13 @@ internal sealed class MemberBackups(
     /// <exception cref="IOException">It still cannot be read. No other backup may be saved, or they would fill the bucket.</exception>
     public async Task<bool> RetryReadBackAsync(CancellationToken cancellation)
     {
-        if (_failed is not (var name, var key, bool isUploaded))
+        if (_failed is not (var name, var key, var uploadedAt))
         {
             return false;
         }
 
-        bool? isIntact = await ReadBack.RetryAsync(place, name, isUploaded, stored => CheckAsync(name, key, stored, cancellation), cancellation);
+        TimeSpan? sinceUpload = uploadedAt is { } at ? time.GetElapsedTime(at) : null;
+        bool? isIntact = await ReadBack.RetryAsync(place, name, sinceUpload, stored => CheckAsync(name, key, stored, cancellation), cancellation);
         _failed = null;
         if (isIntact == true)
         {
@@ -222,8 +230,8 @@ internal sealed class MemberBackups(
         }
     }
 
-    /// <param name="IsUploaded">Whether the bucket has confirmed the upload.</param>
-    private sealed record FailedBackup(string Name, BackupKey? Key, bool IsUploaded);
+    /// <param name="UploadedAt">The timestamp at which the bucket confirmed the upload; null if it has not.</param>
+    private sealed record FailedBackup(string Name, BackupKey? Key, long? UploadedAt);
 }
 
 /// <param name="TakenAt">The time in the name.</param>

@@ -37,7 +37,7 @@ internal sealed partial class PieceWriter(
     private BackupKey? _key;
 
     /// <summary>The file whose saving has failed, and that a bucket may have nevertheless.</summary>
-    private (ChainFile File, BackupKey? Key, bool IsUploaded)? _unread;
+    private UnreadFile? _unread;
 
     private volatile string? _checkProblem;
     private volatile string? _deletionProblem;
@@ -77,16 +77,30 @@ internal sealed partial class PieceWriter(
     }
 
     /// <summary>Reads the file of a failed attempt. Call it before the next attempt, so that a lasting failure leaves only one file.</summary>
-    /// <exception cref="IOException">It still cannot be read.</exception>
-    public async Task RetryReadBackAsync(CancellationToken cancellation)
+    /// <returns>The file if it is intact after all.</returns>
+    /// <exception cref="IOException">It still cannot be read, or the bucket has lost it.</exception>
+    public async Task<ChainFile?> RetryReadBackAsync(CancellationToken cancellation)
     {
         if (_unread is not { } unread)
         {
-            return;
+            return null;
         }
 
-        await store.RetryReadBackAsync(unread.File, unread.Key, unread.IsUploaded, cancellation);
+        TimeSpan? sinceUpload = unread.UploadedAtMs is { } atMs ? TimeSpan.FromMilliseconds(clock.NowMs - atMs) : null;
+        bool? isIntact = await store.RetryReadBackAsync(unread.File, unread.Key, sinceUpload, cancellation);
         _unread = null;
+        if (isIntact != true)
+        {
+            // No failure has been reported for a file that was only late so far.
+            return unread.IsLate ? throw new IOException($"{store.AddressOf(unread.File)} was uploaded, but is missing or damaged.") : null;
+        }
+
+        if (unread.File.Backup is null)
+        {
+            AddToRun(unread.File, unread.Header, cancellation);
+        }
+
+        return unread.File;
     }
 
     /// <summary>Saves all changes after a position, and returns the position after them.</summary>
@@ -104,11 +118,7 @@ internal sealed partial class PieceWriter(
         PieceHeader header = HeaderAt(to, machine.Kv.KeyCount);
         header.FromRevisionTimeMs = _history.TimeMsOf(from.Revision);
         await SaveAsync(piece, header, _encoder.EncodeAsync(from.Revision, slice, cancellation), cancellation);
-        if (!_run.TryEndPiece(piece, header) || _run.IsFull)
-        {
-            Merge(cancellation);
-        }
-
+        AddToRun(piece, header, cancellation);
         return to;
     }
 
@@ -157,15 +167,15 @@ internal sealed partial class PieceWriter(
         memory.Responses.Take(2 * PieceEncoder.PartBytes);
         try
         {
-            _unread = store.Files is DirectoryPlace ? null : (file, _key, IsUploaded: false);
+            _unread = store.Files is DirectoryPlace ? null : new UnreadFile(file, header, _key);
             long bytes = await store.SaveAsync(
                 file, header, ObserveAsync(body, stall, either.Token), _key, () => stall.CancelAfter(StallTimeout), either.Token);
             _unread = null;
             Checks.RecordSaved(file, bytes);
         }
-        catch (UnreadFileException)
+        catch (UnreadFileException error)
         {
-            _unread = (file, _key, IsUploaded: true);
+            _unread = new UnreadFile(file, header, _key, clock.NowMs, error.IsLate);
             throw;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -211,6 +221,14 @@ internal sealed partial class PieceWriter(
         PieceRun run = _run;
         _run = new PieceRun(member.Scratch);
         return run;
+    }
+
+    private void AddToRun(ChainFile piece, PieceHeader header, CancellationToken cancellation)
+    {
+        if (!_run.TryEndPiece(piece, header) || _run.IsFull)
+        {
+            Merge(cancellation);
+        }
     }
 
     private void Merge(CancellationToken cancellation)
@@ -259,4 +277,8 @@ internal sealed partial class PieceWriter(
     [LoggerMessage(Level = LogLevel.Warning, Message =
         "Cannot merge, verify or delete files of the continuous backup, so they are kept: {Reason}")]
     private static partial void NotCleanedUp(ILogger logger, string reason);
+
+    /// <param name="UploadedAtMs">When the bucket confirmed the upload, by the monotonic clock; null if it has not.</param>
+    /// <param name="IsLate">See <see cref="UnreadFileException.IsLate"/>.</param>
+    private sealed record UnreadFile(ChainFile File, PieceHeader Header, BackupKey? Key, long? UploadedAtMs = null, bool IsLate = false);
 }

@@ -96,9 +96,7 @@ internal sealed partial class PlaceSurveyor(
     public async Task<Ownership> SurveyAsync(bool hasTimeout, CancellationToken cancellation)
     {
         string[] savedBefore = [.. _savedNow.Keys];
-        PlaceContent content = await ListAsync(cancellation);
-        (ReadEnd[] looseEnds, HashSet<ChainFile> unread) = await ReadLooseEndsAsync(content, cancellation);
-        content = content with { UnreadEnds = unread };
+        (PlaceContent content, ReadEnd[] looseEnds) = await ReadAsync(cancellation);
         Ownership ownership = Judge(content, looseEnds);
         if (_confirmedAhead is { } confirmed ? ownership.AheadNames.Except(confirmed).Any() : ownership.IsAnythingAhead)
         {
@@ -121,11 +119,25 @@ internal sealed partial class PlaceSurveyor(
         return ownership;
     }
 
+    /// <summary>Judges without a quorum, so files that are ahead of this member count as foreign. The result is not remembered.</summary>
+    public async Task<Ownership> SurveyAloneAsync(CancellationToken cancellation)
+    {
+        (PlaceContent content, ReadEnd[] looseEnds) = await ReadAsync(cancellation);
+        return Judge(content, looseEnds);
+    }
+
     public Task<CopyListing> ReadCopiesAsync(IReadOnlyList<long> revisions, CancellationToken checkDeadline, CancellationToken cancellation) =>
         SavedCopies.ReadAsync(place, keyFile.Read(), settings.CommandFlags, revisions, checkDeadline, cancellation);
 
     public IEnumerable<Finding> FindProblems() =>
         [.. PlaceFindings.OfListing(place, _listings.Longest.Time), .. LastBackup.FindProblems(), .. FindProblemsOfFiles()];
+
+    private async Task<(PlaceContent Content, ReadEnd[] LooseEnds)> ReadAsync(CancellationToken cancellation)
+    {
+        PlaceContent content = await ListAsync(cancellation);
+        (ReadEnd[] looseEnds, HashSet<ChainFile> unread) = await ReadLooseEndsAsync(content, cancellation);
+        return (content with { UnreadEnds = unread }, looseEnds);
+    }
 
     private async Task CatchUpAsync(bool hasTimeout, CancellationToken cancellation)
     {

@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Protos.Backups;
+
 namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>
@@ -47,6 +49,8 @@ internal sealed record Founding(IReadOnlyList<ClusterNote> Notes)
 
         return [.. groups.Select(group => new Founding([.. group.OrderBy(note => note.TimeMs)])).OrderByDescending(founding => founding.LastNotedAt)];
     }
+
+    public bool IsSourceOf(RestoreRecord restore) => Chains.Contains(restore.SourceChain) || HasBackup(restore.SourceBackup);
 
     public bool HasBackup(string name) => Notes.Any(note => note.Backup == name || note.Adopted.Contains(name));
 }

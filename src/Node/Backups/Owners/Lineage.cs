@@ -47,6 +47,5 @@ internal sealed class Lineage(IEnumerable<ClusterNote> notes)
     /// <summary>An idle cluster adds no revision, but it notes the restored cluster when it finds it in its place.</summary>
     private bool HasLivedOn(RestoreRecord restore, IReadOnlyList<BackupChain> chains) =>
         chains.Any(chain => chain.Id == restore.SourceChain && chain.End.Revision > restore.SourceEndRevision)
-        || Foundings.Any(source => (source.Chains.Contains(restore.SourceChain) || source.HasBackup(restore.SourceBackup))
-            && source.SeenRestores.Contains(restore.ClusterId));
+        || Foundings.Any(source => source.IsSourceOf(restore) && source.SeenRestores.Contains(restore.ClusterId));
 }

@@ -46,7 +46,7 @@ internal sealed class NoteStore(IBackupPlace place)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            return new NoteListing([], [FileVerdict.OfUnread(_files.Address, error)]);
+            return new NoteListing([], [FileVerdict.OfUnread(_files.Address, error) with { IsOfFolder = true }]);
         }
 
         return await ReadAllAsync(files, MaxUnreadNotes, cancellation);
@@ -61,9 +61,9 @@ internal sealed class NoteStore(IBackupPlace place)
         bool isOfMember = note.Backup is null;
         if (isOfMember && _unread is { } unread)
         {
-            // Otherwise a lasting failure would leave a note each minute.
+            // Otherwise a lasting failure would leave a note each minute. A note that is missing after that minute is lost.
             await ReadBack.RetryAsync(
-                _files, unread.Name, isUploaded: true, stored => CheckAsync(unread.Name, unread.Content, stored, cancellation), cancellation);
+                _files, unread.Name, ReadBack.MaxDelay, stored => CheckAsync(unread.Name, unread.Content, stored, cancellation), cancellation);
             _unread = null;
         }
 

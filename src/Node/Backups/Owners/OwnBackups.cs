@@ -18,7 +18,7 @@ internal sealed record OwnBackups(IReadOnlyList<string> Names, BackupChain? Chai
         var ownership = new Ownership(content, new OwnCluster(directoryId == 0 ? [] : [directoryId], ulong.MaxValue, long.MaxValue, _ => 0));
         string[] prefixes = BackupName.PrefixesOf(member, [member]);
         IEnumerable<string> names = content.Backups.Keys
-            .Where(name => ownership.OwnerOf(name) == Owner.Own)
+            .Where(name => ownership.OwnerOf(name) == Owner.Own && !content.IsCut(name))
             .Select(name => (Name: name, TakenAt: BackupName.TimeOfOwn(name, prefixes)))
             .Where(backup => backup.TakenAt <= now + WallClock.Tolerance)
             .OrderByDescending(backup => backup.TakenAt)

@@ -44,6 +44,8 @@ internal sealed record PlaceContent(StampedChains Files, IReadOnlyList<StoredNot
     public bool IsCut(string backup) => Backups.TryGetValue(backup, out StoredFile? file)
         && Notes.Where(stored => stored.Note.Backup == backup).ToArray() is [_, ..] notes
         && notes.All(stored => stored.Note.Bytes != file.Bytes);
+
+    public string[] FindCutBackups() => [.. Files.BackupNames.Where(IsCut).Order(StringComparer.Ordinal)];
 }
 
 /// <summary>A point in the history of a cluster, as a note or the header of a piece names it.</summary>

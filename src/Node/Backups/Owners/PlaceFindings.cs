@@ -82,6 +82,7 @@ internal static class PlaceFindings
 
         ForeignState? lost = states
             .Where(state => !state.HasLostWrites && state.Revision != 1 && state.BeganAt <= view.EmptyAt)
+            .Where(state => !view.Ownership.Content.IsCut(state.FileName))
             .MaxBy(state => (state.Revision, state.At));
         if (lost is not null)
         {

@@ -98,7 +98,10 @@ internal sealed class SavedCopies
         // Such a note may name a newer backup, or show that a restored cluster is only a copy.
         _unreadNotes.AddRange(unusable.Where(note => note.HasFailed).Select(note => BackupFault.OfPlace(RouteText.Explain(note))));
         var lineage = new Lineage(notes.Select(stored => stored.Note));
-        return new Scope(listing.Chains, lineage, notes, [.. listing.BackupNames]);
+        return new Scope(listing.Chains, lineage, notes, [.. listing.BackupNames])
+        {
+            CutBackups = new PlaceContent(listing, notes).FindCutBackups(),
+        };
     }
 
     private async Task<CopyListing> DescribeAsync(
@@ -181,6 +184,7 @@ internal sealed class SavedCopies
             }
 
             await _files.CheckEndAsync(chain, deadline);
+            _files.LeaveOutUnchecked(chain, scope.CutBackups);
         }
 
         RestoreRoute? route = _files.RouteToEnd(chain);
@@ -240,6 +244,11 @@ internal sealed class SavedCopies
     private async Task<BackupStanding> CheckAsync(BackupStanding backup, Scope scope)
     {
         string name = backup.Note.Backup!;
+        if (scope.CutBackups.Contains(name))
+        {
+            return backup with { Problem = FileVerdict.OfCutBackup(_store.Place.AddressOf(name)) };
+        }
+
         ChainFile? start = scope.Chains.SelectMany(chain => chain.Files).FirstOrDefault(file => file.Backup == name);
         CancellationToken deadline = scope.CheckDeadline.GetValueOrDefault();
         try
@@ -265,6 +274,8 @@ internal sealed class SavedCopies
     {
         /// <summary>Ends the check of files. With null, the files of chains count by their names.</summary>
         public CancellationToken? CheckDeadline { get; init; }
+
+        public IReadOnlyList<string> CutBackups { get; init; } = [];
 
         public string? NewestUnnoted => Backups
             .Except(Notes.Select(stored => stored.Note.Backup).OfType<string>())

@@ -57,6 +57,15 @@ internal sealed class FileCheck(BackupFileReader reader)
         }
     }
 
+    /// <summary>Judges the bases that were not read by the listed size of their full backup.</summary>
+    public void LeaveOutUnchecked(BackupChain chain, IReadOnlyList<string> cutBackups)
+    {
+        foreach (ChainFile file in chain.Files.Where(file => !IsChecked(file) && cutBackups.Contains(file.Backup)))
+        {
+            Record(file, FileVerdict.OfCutBackup(reader.Store.Place.AddressOf(file.Backup!)));
+        }
+    }
+
     /// <summary>The route to the last state by the verdicts so far; null if the chain has no full backup.</summary>
     public RestoreRoute? RouteToEnd(BackupChain chain) =>
         chain.Periods is [.., { } last] ? RouteRules.Choose(chain, RestorePlan.ToEndOf(last), Verdicts.Of) : null;

@@ -27,6 +27,9 @@ internal sealed record FileVerdict(Verdict Kind, string Address, string Problem 
     /// <summary>Whether a file is not read because it belongs to another user, or is archived. A retry does not help.</summary>
     public bool IsRefused { get; init; }
 
+    /// <summary>Whether a whole folder was not listed, so that nothing is known of its files.</summary>
+    public bool IsOfFolder { get; init; }
+
     /// <summary>Whether a file needs another key only in that it is encrypted and no key is given, or the reverse.</summary>
     public bool IsKeyMismatch { get; init; }
 
@@ -48,6 +51,8 @@ internal sealed record FileVerdict(Verdict Kind, string Address, string Problem 
         string reason = error.Message.StartsWith($"{address}: ", StringComparison.Ordinal) ? error.Message[(address.Length + 2)..] : error.Message;
         return new(Verdict.NotRead, address, $"{address} could not be read: {reason.TrimEnd('.')}.") { IsRefused = PlaceErrors.IsRefusal(error) };
     }
+
+    public static FileVerdict OfCutBackup(string address) => new(Verdict.Damaged, address, $"The size of {address} has changed since it was saved.");
 
     public static FileVerdict OfWrongLink(ChainLink link, ChainStore store) =>
         new(Verdict.Damaged, store.AddressOf(link.Piece), link.Explain(store)) { IsWrongLink = true };
