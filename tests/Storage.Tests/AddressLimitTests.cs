@@ -1,5 +1,4 @@
 using WebEtcd.Shared.Observation;
-using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Revisions;
 using WebEtcd.Testing.Disk;

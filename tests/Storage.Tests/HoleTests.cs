@@ -188,7 +188,7 @@ public sealed class HoleTests
 
     private void AssertNames(StorageException? error, long offset)
     {
-        StorageException? damage = StorageException.FindDamage(error);
+        var damage = StorageException.FindDamage(error);
         Assert.Equal((FirstFile, offset), (damage?.Path, damage?.Offset));
     }
 }

@@ -149,7 +149,7 @@ public sealed class LogLossTests
         Assert.EndsWith("00000001", log);
         _disk.Put(log[..^1] + "0", [1, 2, 3]);
         _disk.Put(log, null);
-        using NodeStorage storage = NodeStorage.Open(Options, _disk, TimeProvider.System, new NullObserver());
+        using var storage = NodeStorage.Open(Options, _disk, TimeProvider.System, new NullObserver());
         Assert.Null(storage.Recovered.LogLoss);
     }
 

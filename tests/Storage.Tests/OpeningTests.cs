@@ -72,12 +72,12 @@ public sealed class OpeningTests
         for (int at = 1; ; at++)
         {
             var disk = new SimulatedDisk();
-            NodeStorage storage = NodeStorage.Open(Options, disk, TimeProvider.System, new NullObserver());
+            var storage = NodeStorage.Open(Options, disk, TimeProvider.System, new NullObserver());
             storage.Bootstrap(StorageWorld.Identity);
             storage.Enqueue(new Raft.HardState(1, 1, 1), [new Raft.Entry(1, 1, Raft.EntryType.Normal, default)]);
             disk.FailAt(disk.Operations + at, DiskFault.Crash);
             bool isOver = Record.Exception(() => storage.CheckpointAsync(1, 1, 1, default).GetAwaiter().GetResult()) is null;
-            using NodeStorage again = NodeStorage.Open(Options, disk.Restart(at, CrashStyle.LoseAll), TimeProvider.System, new NullObserver());
+            using var again = NodeStorage.Open(Options, disk.Restart(at, CrashStyle.LoseAll), TimeProvider.System, new NullObserver());
             Assert.Null(again.Recovered.LogLoss);
             if (isOver)
             {

@@ -10,7 +10,6 @@ using WebEtcd.StateMachine.Lease;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
-using WebEtcd.Storage.DataDirectory;
 using WatchOptions = WebEtcd.StateMachine.Watch.WatchOptions;
 
 namespace WebEtcd.Node.Startup;

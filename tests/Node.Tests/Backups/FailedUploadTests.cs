@@ -225,7 +225,7 @@ public sealed class FailedUploadTests : IDisposable
         _time.Shift(TimeSpan.FromSeconds(2));
         member.FullBackups.RequestBackup();
         await Patience.UntilAsync(() => !member.FullBackups.IsBusy);
-        int earlier = _bucket.Server.Requests.Count();
+        int earlier = _bucket.Server.Requests.Count;
         HashSet<string> seen = [.. _bucket.Server.Requests];
         _bucket.Server.Fault = request => (Matches(request, "GET", ".changes") || Matches(request, "GET", ".base")) && IsNew(request) ? Missing : null;
 

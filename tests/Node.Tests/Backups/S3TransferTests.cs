@@ -1,8 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using WebEtcd.Node.Backups;
-using WebEtcd.Node.Options;
-using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Testing;
 using WebEtcd.Testing.S3;

@@ -4,7 +4,6 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
-using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Memory;
 

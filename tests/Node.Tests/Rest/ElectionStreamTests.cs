@@ -8,7 +8,6 @@ using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Observation;
-using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Rest;

@@ -3,7 +3,6 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
-using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.DataDirectory;
 using WebEtcd.Storage.Revisions;
 using WebEtcd.Testing.Disk;

@@ -1,3 +1,4 @@
+using WebEtcd.SystemTests.Durability;
 using WebEtcd.SystemTests.Harness;
 using static WebEtcd.SystemTests.Backups.BackupCommands;
 

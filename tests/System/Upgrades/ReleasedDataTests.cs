@@ -80,7 +80,7 @@ public sealed class ReleasedDataTests : IDisposable
         var ports = ServerPorts.Free();
         string url = $"https://127.0.0.1:{ports.Client}";
         bool hasBrowsers = File.Exists(Path.Combine(secrets, "kept.crt"));
-        await using ServerNode node = ServerNode.LaunchWith(ServerProgram.WebEtcd(), ports,
+        await using var node = ServerNode.LaunchWith(ServerProgram.WebEtcd(), ports,
         [
             $"--data-dir={_directory["new"]}", $"--tls-secret-file={secrets}/secret.pem", $"--client-cert-auth={hasBrowsers}",
             $"--listen-client-urls={url}", $"--advertise-client-urls={url}",
