@@ -19,6 +19,9 @@ internal static class MoveEndpoint
 {
     private const int MaxBodyBytes = 16 << 20;
 
+    /// <summary>Encoding can make a text six times as long, so it is written in slices.</summary>
+    private const int SliceCharacters = 4096;
+
     public static void MapMove(this IEndpointRouteBuilder endpoints)
     {
         // Pages ask this first, because members of an older version cannot take over a page.
@@ -71,15 +74,28 @@ internal static class MoveEndpoint
     /// opens the target.
     /// </summary>
     /// <param name="user">The user of the ticket; null for the user whom the old page names.</param>
-    private static Task WriteAsync(HttpContext http, string page, string? user, string target)
+    private static async Task WriteAsync(HttpContext http, string page, string? user, string target)
     {
         AssetStore assets = http.RequestServices.GetRequiredService<AssetStore>();
         http.Response.ContentType = "text/html; charset=utf-8";
-        return http.Response.WriteAsync(
+        await http.Response.WriteAsync(
             $"""
             <!DOCTYPE html>
             <html lang="en">
-            <head><meta charset="utf-8" /><base href="{WebUtility.HtmlEncode(http.Request.PathBase)}/" /><meta name="color-scheme" content="light dark" /><title>WebEtcd</title><meta name="webetcd-page" content="{WebUtility.HtmlEncode(page)}" /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" /><meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script><script src="{assets.Link("js/moved.js")}"></script></head>
+            <head><meta charset="utf-8" /><base href="{WebUtility.HtmlEncode(http.Request.PathBase)}/" /><meta name="color-scheme" content="light dark" /><title>WebEtcd</title><meta name="webetcd-page" content="
+            """,
+            http.RequestAborted);
+        for (int start = 0; start < page.Length;)
+        {
+            int end = Math.Min(start + SliceCharacters, page.Length);
+            end += end < page.Length && char.IsLowSurrogate(page[end]) ? 1 : 0;
+            await http.Response.WriteAsync(WebUtility.HtmlEncode(page[start..end]), http.RequestAborted);
+            start = end;
+        }
+
+        await http.Response.WriteAsync(
+            $"""
+            " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" /><meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script><script src="{assets.Link("js/moved.js")}"></script></head>
             <body></body>
             </html>
             """,

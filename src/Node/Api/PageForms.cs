@@ -31,7 +31,11 @@ internal static class PageForms
                 return;
             }
 
-            using HeldBytes? text = HttpBuffers.MemoryOf(http).Objects.Reserve((long)body.Length * Copies);
+            ClientMemory memory = HttpBuffers.MemoryOf(http);
+            using HeldBytes? text = memory.Objects.Reserve((long)body.Length * Copies);
+
+            // A response may repeat the form. A client that does not read it would keep the share for ever.
+            using StallWatch? watch = body.Length > ClientMemory.SmallBytes ? memory.Requests.Watch(http.Abort, PeerOf(http)) : null;
             http.Request.Body = new MemoryStream(body, writable: false);
             await next(http);
         }
@@ -48,12 +52,14 @@ internal static class PageForms
     /// <summary>Returns null for a body that is too large.</summary>
     private static async Task<byte[]?> ReadAsync(HttpContext http)
     {
-        CallContext call = new() { Peer = $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}", Cancellation = http.RequestAborted };
+        CallContext call = new() { Peer = PeerOf(http), Cancellation = http.RequestAborted };
         ReadResult read = await HttpBuffers.ReadBodyAsync(http, MaxBytes, call);
         byte[]? body = read.Buffer.Length > MaxBytes ? null : read.Buffer.ToArray();
         http.Request.BodyReader.AdvanceTo(read.Buffer.End);
         return body;
     }
+
+    private static string PeerOf(HttpContext http) => $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}";
 
     private static Task RefuseAsync(HttpContext http, int status, string reason)
     {

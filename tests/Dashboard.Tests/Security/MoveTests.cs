@@ -57,6 +57,17 @@ public sealed class MoveTests
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_long_text_keeps_the_characters_at_the_ends_of_its_slices()
+    {
+        await using PageHost host = await StartAsync();
+        string page = "\"" + string.Concat(Enumerable.Repeat("\U0001F600", 5000));
+        using HttpResponseMessage answer = await MoveAsync(host, Old, "", Target, page);
+        string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Contains($"name=\"webetcd-page\" content=\"{WebUtility.HtmlEncode(page)}\" />", content, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_ended_session_is_not_taken_over()
     {
         await using PageHost host = await StartAsync();
@@ -99,11 +110,11 @@ public sealed class MoveTests
         return host;
     }
 
-    private static async Task<HttpResponseMessage> MoveAsync(PageHost host, string sender, string ticket, string to)
+    private static async Task<HttpResponseMessage> MoveAsync(PageHost host, string sender, string ticket, string to, string page = Page)
     {
         using HttpRequestMessage request = new(HttpMethod.Post, "/ui/move")
         {
-            Content = new MultipartFormDataContent { { new StringContent(to), "to" }, { new StringContent(ticket), "ticket" }, { new StringContent(Page), "page" } },
+            Content = new MultipartFormDataContent { { new StringContent(to), "to" }, { new StringContent(ticket), "ticket" }, { new StringContent(page), "page" } },
         };
         request.Headers.Add("Origin", sender);
         return await host.Client.SendAsync(request, TestContext.Current.CancellationToken);

@@ -106,6 +106,7 @@ internal static class HttpCases
             new HttpCall("POST", "/ui/login", Utf8("name=app&password=" + new string('x', 4_000_000)), Form),
             new HttpCall("POST", "/ui/login", Utf8("name=app&password=" + new string('x', 30_000)), Form),
             new HttpCall("POST", "/ui/move", Utf8("ticket=" + new string('x', 15_000_000)), Form),
+            new HttpCall("POST", "/ui/move", Utf8("page=" + new string('"', 1_000_000)), Form),
         ],
     };
 
