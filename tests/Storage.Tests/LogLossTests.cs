@@ -110,7 +110,7 @@ public sealed class LogLossTests
             node.Put(400);
         }
 
-        Assert.NotEmpty(_disk.Named("rev.log."));
+        string lastRecords = _disk.Named("rev.log.")[^1];
         string[] logs = [.. _disk.Named("raft.wal.")];
         byte[] cut = _disk.Contents(logs[0])[..2050];
         Array.ForEach(logs, log => _disk.Put(log, null));
@@ -120,6 +120,22 @@ public sealed class LogLossTests
         }
 
         Assert.Equal(isMissing, AssertLoss(logs[0], isDamage: !isMissing) == 0);
+        Assert.DoesNotContain(lastRecords, _disk.Named("rev.log."));
+    }
+
+    [Fact]
+    public void A_file_that_ends_in_the_unused_part_of_a_sector_was_cut()
+    {
+        using (var node = new StoredMachine(_disk))
+        {
+            node.Put(30);
+        }
+
+        byte[] log = _disk.Contents(Log);
+        int length = log.AsSpan().LastIndexOfAnyExcept((byte)0) + 41;
+        Assert.InRange(length % 512, 41, 511);
+        _disk.Put(Log, log[..length]);
+        Assert.Equal(30, AssertLoss(Log, isDamage: true));
     }
 
     [Fact]

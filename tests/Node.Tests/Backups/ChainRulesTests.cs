@@ -224,6 +224,21 @@ public sealed class ChainRulesTests
         _place.AddPiece(chain, 1, end, directoryId, writer);
     }
 
+    [Theory]
+    [InlineData(99, OwnDirectory, nameof(LastPiece.Due))]
+    [InlineData(100, OwnDirectory, nameof(LastPiece.NotNeeded))]
+    [InlineData(101, OwnDirectory, nameof(LastPiece.NotNeeded))]
+    [InlineData(99, OtherDirectory, nameof(LastPiece.WithoutChain))]
+    public void A_stopping_follower_adds_only_to_its_own_chain_and_only_what_it_lacks(int end, ulong directory, string expected)
+    {
+        AddChain(7, end, writer: 2, directory);
+        ChainState state = Start with { Role = ChainRole.Standby, Chain = 7, Position = At(50) };
+
+        Assert.True(ChainRules.NeedsListingAtStop(state, Moment(leader: 0)));
+        Assert.False(ChainRules.NeedsListingAtStop(state with { Position = At(100) }, Moment(leader: 0)));
+        Assert.Equal(expected, ChainRules.ChooseLastPiece(state, Moment(leader: 0), _place.Judge()).GetType().Name);
+    }
+
     private MemberMoment Moment(ulong leader, long nowMs = 0) =>
         new(1, 1, leader, nowMs, At(300).TimeMs + nowMs, _changes, LastCaptured: null) { Ages = new() };
 

@@ -3,6 +3,7 @@ using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Shared.Protos.Backups;
+using WebEtcd.Testing;
 using static WebEtcd.Node.Tests.Backups.ListedFiles;
 
 namespace WebEtcd.Node.Tests.Restores;
@@ -98,6 +99,15 @@ public sealed class FolderRulesTests
         Assert.Equal(FolderOutcome.OtherCluster, Judge(first));
 
         static byte[] RestoreOf(string source, ulong clusterId) => new RestoreRecord { SourceBackup = source, ClusterId = clusterId }.ToByteArray();
+    }
+
+    [Fact]
+    public async Task A_cluster_whose_backup_has_the_name_of_its_source_ends_the_search()
+    {
+        string name = NameAt(20);
+        _files.AddBackup(NoteOf(20, OwnDirectory) with { Restore = new RestoreRecord { SourceBackup = name }.ToByteArray() });
+
+        Assert.Equal(FolderOutcome.Newest, await Task.Run(() => Judge(name)).Soon());
     }
 
     [Fact]
