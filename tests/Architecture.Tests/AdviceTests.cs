@@ -17,6 +17,7 @@ public sealed partial class AdviceTests
         // They are about a new member, or one whose disk is lost.
         ("Dashboard/Pages/Follow/FollowPage.razor", "empty data directory"),
         ("Node/Hosting/MemberStart.cs", "start without data"),
+        ("Node/Joining/PredecessorRules.cs", "delete its volume"),
         ("Shared/Findings/MissingMemberSteps.cs", "empty data directory"),
 
         // They choose another directory, or move the data first.

@@ -1,6 +1,6 @@
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Restores;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Join;

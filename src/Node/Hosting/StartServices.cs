@@ -1,9 +1,9 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Playground;
-using WebEtcd.Node.Restores;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Peers.Links;

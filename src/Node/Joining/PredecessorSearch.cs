@@ -1,6 +1,6 @@
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Restores;
 using WebEtcd.Shared.Protos.Join;
 
 namespace WebEtcd.Node.Joining;

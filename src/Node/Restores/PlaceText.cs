@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Startup;
 
@@ -9,6 +10,25 @@ namespace WebEtcd.Node.Restores;
 internal static class PlaceText
 {
     private const int MaxCutBackups = 10;
+
+    /// <summary>The chains whose names begin with a text.</summary>
+    /// <exception cref="IOException">The place has no such chain.</exception>
+    public static IReadOnlyList<BackupChain> FindChains(this PlaceListing place, string name, string address)
+    {
+        if (place.Chains.Count == 0)
+        {
+            string others = DescribeOtherBackups(place);
+            string cut = DescribeCutBackups(place.CutBackups, address);
+            throw new IOException(
+                $"There is no continuous backup in {address}. Pass the --backup-dir of a member that ran with --backup-continuous."
+                + (others.Length == 0 ? "" : $" Or restore a full backup by its name, without --at:\n{others}")
+                + (cut.Length == 0 ? "" : $"\n{cut}"));
+        }
+
+        BackupChain[] named = [.. place.Chains.Where(chain => chain.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase))];
+        return named.Length > 0 ? named : throw new IOException(
+            $"There is no chain '{name}'. The backup location covers:\n{Describe(place, place.Chains)}");
+    }
 
     public static string Describe(PlaceListing place, IEnumerable<BackupChain> chains) =>
         string.Join('\n', chains.Select(chain => Describe(place, chain, chain.Periods)));

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.StateMachine.Mvcc;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Values;
 

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Storage;
 using WebEtcd.Storage.Bolt;

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Consoles;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Restores;

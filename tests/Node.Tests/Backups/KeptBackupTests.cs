@@ -7,7 +7,6 @@ using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.History;
-using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Protos;

@@ -1,7 +1,6 @@
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
-using WebEtcd.Node.Restores;
 
 namespace WebEtcd.Node.Tests.Backups;
 

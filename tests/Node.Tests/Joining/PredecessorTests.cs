@@ -1,9 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Shared.Protos.Join;

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Reflection;
 using WebEtcd.Node.Backups;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Restores;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Security;

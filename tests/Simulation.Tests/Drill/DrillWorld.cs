@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Jobs;
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
-using WebEtcd.Node.Restores;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Simulation.Tests.Joining;

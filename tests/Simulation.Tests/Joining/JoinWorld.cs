@@ -1,8 +1,8 @@
+using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Restores;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Raft;

@@ -28,7 +28,7 @@ internal sealed class Lineage(IEnumerable<ClusterNote> notes)
         .OfType<Succession>()
         .Where(succession => !HasLivedOn(succession.Record, chains));
 
-    private static RestoreRecord? ParseRestore(byte[] record)
+    public static RestoreRecord? ParseRestore(byte[] record)
     {
         try
         {

@@ -1,11 +1,8 @@
-using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
-using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Backups.Verdicts;
-using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Protos.Backups;
 
-namespace WebEtcd.Node.Restores;
+namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>What the listings and notes of a place show. Reading it needs no key.</summary>
 /// <param name="Chains">The newest first.</param>
@@ -79,25 +76,6 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
         return this with { KeyCounts = counts };
     }
 
-    /// <summary>The chains whose names begin with a text.</summary>
-    /// <exception cref="IOException">The place has no such chain.</exception>
-    public IReadOnlyList<BackupChain> FindChains(string name, string address)
-    {
-        if (Chains.Count == 0)
-        {
-            string others = PlaceText.DescribeOtherBackups(this);
-            string cut = PlaceText.DescribeCutBackups(CutBackups, address);
-            throw new IOException(
-                $"There is no continuous backup in {address}. Pass the --backup-dir of a member that ran with --backup-continuous."
-                + (others.Length == 0 ? "" : $" Or restore a full backup by its name, without --at:\n{others}")
-                + (cut.Length == 0 ? "" : $"\n{cut}"));
-        }
-
-        BackupChain[] named = [.. Chains.Where(chain => chain.Name.StartsWith(name, StringComparison.OrdinalIgnoreCase))];
-        return named.Length > 0 ? named : throw new IOException(
-            $"There is no chain '{name}'. The backup location covers:\n{PlaceText.Describe(this, Chains)}");
-    }
-
     /// <inheritdoc cref="SavedCopies.CompareAsync"/>
     public Task<ChainVerdict> CompareAsync(IBackupPlace place, BackupKey? key, IReadOnlyList<BackupChain> chains, CancellationToken cancellation) =>
         SavedCopies.CompareAsync(place, key, chains, Clusters.SelectMany(static cluster => cluster.Notes), cancellation);
@@ -135,7 +113,7 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
     public IReadOnlySet<string> BackupNames { get; init; } = new HashSet<string>();
 
     public static SavedCluster Of(Founding founding, IReadOnlyList<string> existingBackups, IReadOnlyList<string> cutBackups) => new(
-        founding.Chains, RestoreRecords.Parse(founding.Restore))
+        founding.Chains, Lineage.ParseRestore(founding.Restore))
     {
         Notes = founding.Notes,
         MemberNames = founding.MemberNames,
