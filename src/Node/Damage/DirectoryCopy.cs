@@ -75,6 +75,7 @@ internal static class DirectoryCopy
 
                 // A plan must not count on a copy that only --force-new-cluster starts.
                 Damage = (storage.Verifier.Damage ?? recovered.LogLoss)?.Message,
+                HasLostLog = recovered.LogLoss is not null,
                 LogDirectory = logDirectory ?? "",
                 RestoredFrom = RestoreRecords.SourceOf(restoreRecord, summary.Term),
             },

@@ -49,15 +49,15 @@ internal static class PredecessorRules
         string restore = CommandText.Of(["webetcd", "snapshot", "restore", backups.Directory, .. moment]) + backups.CommandFlags;
         string others = predecessor.OtherNames.Count == 0
             ? "Choose"
-            : $"If the other members ({string.Join(", ", predecessor.OtherNames)}) still run, replace this member in their cluster, "
+            : $"If the other members ({string.Join(", ", predecessor.OtherNames)}) still run with their data, replace this member in their cluster, "
                 + "and neither restore nor change the backup location. Otherwise choose";
         return JoinReasons.Of(
             $"This node has no data, but {backups.Directory} has backups of an earlier cluster with a member named {options.Member.Name}. "
                 + "A new cluster would serve an empty store in its place.",
-            $"{others} one of three ways. (1) Mount the original data at {options.Storage.DataDir}. "
+            $"{others} one of three ways. (1) Mount the original data at {options.Storage.DataDir}, in place of the new member folder. "
                 + "(2) Restore the backups. With the Helm chart, first uninstall the release and delete its volume claims. "
                 + "Otherwise stop this process, move the member folder out of the data directory, and run this command with the member's "
-                + $"--data-dir, --wal-dir, --name and cluster flags: {restore}\n"
+                + $"--data-dir, --wal-dir, --name, --initial-advertise-peer-urls, and all members in --initial-cluster: {restore}\n"
                 + "(3) To begin with an empty store, use another --backup-dir.");
     }
 }

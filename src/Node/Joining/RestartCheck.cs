@@ -54,7 +54,8 @@ internal sealed class RestartCheck(JoinSettings settings, RestartingMember own, 
     public async Task<RestartOutcome> StepAsync(CancellationToken cancellation)
     {
         MemberAnswer[] answers = RestartRules.IsAlone(own) ? [] : await AskAsync(cancellation);
-        RestartVerdict verdict = RestartRules.Decide(settings, own, _notes.Current, answers);
+        RestartVerdict verdict = RestartRules.Decide(
+            settings, own with { HasLostLog = storage.Recovered.LogLoss is not null }, _notes.Current, answers);
         _notes.Update(note => RestartRules.Remember(settings, own, note, verdict));
         if (verdict == RestartVerdict.Force || RestartRules.IsIndispensable(own))
         {

@@ -46,6 +46,9 @@ internal sealed record MemberAnswer(NodeIdentity Identity, IReadOnlyList<MemberR
 /// <param name="Members">The members by its own data.</param>
 internal sealed record RestartingMember(NodeIdentity Identity, ulong DirectoryId, IReadOnlyList<MemberRecord> Members)
 {
+    /// <summary>Whether its WAL is cut or missing. Forcing then gives up acknowledged writes, even if it is the only member.</summary>
+    public bool HasLostLog { get; init; }
+
     public MemberRecord? Row => Members.FirstOrDefault(member => member.Id == Identity.MemberId);
 }
 
@@ -64,7 +67,7 @@ internal static class RestartRules
 
         // A start that has failed before it wrote the removals has not used up the flag.
         bool hasNoLaterMember = own.Members.All(member => member.Id == ownId || note.ForcedIds.Contains(member.Id));
-        bool isFlagNew = settings.ForcesCluster && (!note.HadForceFlag || hasNoLaterMember);
+        bool isFlagNew = settings.ForcesCluster && (!note.HadForceFlag || (hasNoLaterMember && !own.HasLostLog));
 
         // A forced copy of a running member is a cluster of its own, since the other members call only the original.
         if (isFlagNew && (isOriginalRunning || !hasQuorum))

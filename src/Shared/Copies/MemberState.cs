@@ -49,6 +49,9 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     /// <summary>The damage that a pass has found in this copy, without a full stop; null if none is known.</summary>
     public string? Damage { get; init; }
 
+    /// <summary>Whether the WAL of a stopped member is cut or missing, so that only --force-new-cluster starts it.</summary>
+    public bool HasLostLog { get; init; }
+
     /// <inheritdoc cref="KnownMember.LogDirectory"/>
     public string? LogDirectory { get; init; }
 

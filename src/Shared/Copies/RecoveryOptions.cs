@@ -140,7 +140,11 @@ internal sealed class RecoveryOptions
             .MaxBy(copy => (copy.Summary.Revision, copy.AppliedIndex))!;
 
         // A stopped member with damaged data may end at each start, so the quorum must do without it.
-        Place[] usable = [.. read.Where(place => IsKept(place.Copy!) || place.Copy is not { Kind: CopyKind.Directory, State.Damage: not null })];
+        Place[] usable =
+        [
+            .. read.Where(place => !place.Copy!.State.HasLostLog)
+                .Where(place => IsKept(place.Copy!) || place.Copy is not { Kind: CopyKind.Directory, State.Damage: not null }),
+        ];
         Place[] voters = [.. usable.Where(IsVoter)];
         DataCopy[] lagging = [.. voters.Select(place => place.Copy!).Where(copy => !CopyRules.HasAllWrites(copy, furthest))];
         if (voters.Length < QuorumAtStart(furthest, read) || lagging.Length >= Quorum || lagging.Length == voters.Length

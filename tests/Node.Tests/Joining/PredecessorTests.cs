@@ -83,7 +83,7 @@ public sealed class PredecessorTests
         _files.AddPiece(Chain, 5, 9);
 
         Assert.Matches("^Choose one of three ways. .1. Mount .*Helm.* restore /backups --key-file key\n.3. .* another --backup-dir", alone);
-        Assert.Matches(@"^If the other members \(n2, n3\) still run, replace .* restore /backups --at latest --key", Explain());
+        Assert.Matches(@"^If the other members \(n2, n3\) still run with their data, replace .* restore /backups --at latest --key", Explain());
 
         string Explain()
         {

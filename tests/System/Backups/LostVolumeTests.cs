@@ -72,7 +72,8 @@ public sealed class LostVolumeTests : IAsyncDisposable
     private ServerNode Launch(string data, string place, params string[] flags)
     {
         string[] storage = [$"--data-dir={_directory[data]}", "--backup-continuous", $"--backup-dir={_directory[place]}"];
-        _nodes.Add(ServerNode.LaunchWith(ServerProgram.WebEtcd(), _ports, ["--name=n1", .. storage, .. ServerNode.AddressFlags(_ports, "n1"), .. flags]));
+        IEnumerable<string> addresses = ServerNode.AddressFlags(_ports, "n1").Where(flag => !flag.StartsWith("--initial-cluster", StringComparison.Ordinal));
+        _nodes.Add(ServerNode.LaunchWith(ServerProgram.WebEtcd(), _ports, ["--name=n1", .. storage, .. addresses, .. flags]));
         return _nodes[^1];
     }
 }

@@ -72,8 +72,11 @@ public sealed class DamageAdviceTests : IAsyncDisposable
         string[] flags = [schedule, $"--backup-dir={_directory["backups"]}"];
         await SaveBackupAsync(ports, flags);
 
-        // The node starts once without its volume, and saves a newer backup of an empty cluster.
+        // The node starts without its volume and its backups, takes a write, and then saves a newer backup beside them.
         Directory.Move(_directory["n1"], _directory["volume"]);
+        ServerNode other = await StartAsync("n1", ports);
+        await new StoreClient(other.Http).PutAsync("other", "write");
+        await other.TerminateAsync();
         await SaveBackupAsync(ports, flags);
         Directory.Move(_directory["n1"], _directory["empty"]);
         Directory.Move(_directory["volume"], _directory["n1"]);

@@ -38,7 +38,7 @@ public sealed class IncompleteDirectoryTests : IAsyncDisposable
         Assert.Contains($"{Log} at offset 4096: the WAL is cut", await RefusalAsync(), StringComparison.Ordinal);
         string report = await DoctorAsync();
         Assert.Contains("Only --force-new-cluster starts this data", report, StringComparison.Ordinal);
-        Assert.Matches("n1.* revision [1-9][0-9]", report);
+        Assert.Matches("(?s)n1.* revision [1-9][0-9].*Plan:.*--force-new-cluster", report);
         Assert.Equal(cut, await File.ReadAllBytesAsync(Log));
 
         ServerNode forced = await StartAsync(1, Force);
@@ -76,6 +76,19 @@ public sealed class IncompleteDirectoryTests : IAsyncDisposable
         Assert.Contains("the WAL is cut", await RefusalAsync(Cluster), StringComparison.Ordinal);
         Assert.Equal(cut, await File.ReadAllBytesAsync(Log));
         Assert.InRange(await CountAsync(await StartAsync(1, Cluster, Force)), 1, Keys - 1);
+    }
+
+    [Fact]
+    public async Task A_flag_that_is_left_over_on_a_single_node_gives_up_no_writes()
+    {
+        await (await StartAsync(1)).TerminateAsync();
+        ServerNode node = await StartAsync(1, Force);
+        await WriteAsync(node);
+        await node.KillAsync();
+        byte[] cut = await CutLogAsync(4096);
+
+        Assert.Matches("(?s)previous start.*the WAL is cut", await RefusalAsync(Force));
+        Assert.Equal(cut, await File.ReadAllBytesAsync(Log));
     }
 
     [Fact]
