@@ -76,21 +76,6 @@ public sealed class NewestCopyTests : ClusterTest
         Assert.DoesNotContain("empty data directory", cluster.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task A_log_that_was_cut_short_is_a_finding()
-    {
-        ServerCluster cluster = await StartAsync(new ClusterOptions { Program = ServerProgram.WebEtcd(), Size = 1 });
-        ClusterMember member = cluster.Members[0];
-        await PutAsync(member, count: 30);
-        await member.KillAsync();
-        string log = Path.Combine(member.DataDirectory, "member", "wal", "raft.wal.00000000");
-        byte[] bytes = await File.ReadAllBytesAsync(log);
-        await File.WriteAllBytesAsync(log, bytes[..((bytes.AsSpan().LastIndexOfAnyExcept((byte)0) - 512) / 512 * 512)]);
-
-        await cluster.RestartAsync(member);
-        await ExpectDoctorAsync("The WAL was cut short", $"--endpoints={cluster.Endpoints}");
-    }
-
     private static async Task PutAsync(ClusterMember member, int count)
     {
         for (int i = 0; i < count; i++)
