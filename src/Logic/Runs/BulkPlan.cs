@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Search;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Values;
 
@@ -131,6 +132,21 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     public int Count(PlannedChange change) => Keys.Count(key => key.Change == change);
 
     public bool IsWritten(PlannedKey key) => IsWritten(key, Removes);
+
+    /// <summary>Refuses a plan whose run would end at a key that no request can hold.</summary>
+    /// <param name="mostBytes">The most bytes of one name with its value.</param>
+    /// <exception cref="EtcdException">A key is too large.</exception>
+    public void CheckSizes(long mostBytes)
+    {
+        if (Writes.FirstOrDefault(key => key.IsPut && (long)key.Key.Length + key.ValueBytes > mostBytes) is { } large)
+        {
+            throw new EtcdException(EtcdErrors.RequestTooLarge with
+            {
+                Detail = $"{KeyText.Format(large.Key)} is larger than the {mostBytes} bytes that this server takes (--max-request-bytes). "
+                    + "Nothing was written.",
+            });
+        }
+    }
 
     /// <summary>The same plan for other keys, in key order.</summary>
     public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = WritesOf(keys, Removes) };

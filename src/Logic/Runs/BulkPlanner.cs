@@ -117,6 +117,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
             {
                 Value = UnsafeByteOperations.UnsafeWrap(value.Value),
             })]);
+        plan.CheckSizes(rules.MostWrittenBytes);
         return plan with { Action = RunIntents.OfImport(plan.Keys, target.To) };
     }
 

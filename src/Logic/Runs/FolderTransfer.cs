@@ -110,10 +110,6 @@ internal sealed class FolderImport
     public long Bytes =>
         _plan.Keys.Sum(key => (long)key.Key.Length + key.ValueBytes) + _differences.Sum(key => key.Diff?.Sum(line => 2L * line.Length) ?? 0);
 
-    /// <summary>Returns the first key to write whose name and value together exceed this size; null if all keys fit.</summary>
-    public string? FindLargerThan(long bytes) =>
-        _plan.Writes.FirstOrDefault(key => key.Key.Length + key.ValueBytes > bytes) is { } large ? KeyText.Format(large.Key) : null;
-
     /// <summary>Writes the keys, unless this is a dry run.</summary>
     public async Task<ImportResult> RunAsync(CallContext call)
     {

@@ -51,8 +51,9 @@ internal sealed class RestorePlanner(IKeyBrowserService browser, EarlierVersions
         change.Key,
         change.Kind switch
         {
-            KeyChangeKind.Added => rules.MayDelete(change.Key) ? PlannedChange.Deleted : PlannedChange.Forbidden,
+            // A masked key is not deleted either: it may be the only copy of a value whose earlier key cannot be written.
             _ when !rules.MayPut(change.Key) => PlannedChange.Forbidden,
+            KeyChangeKind.Added => PlannedChange.Deleted,
             KeyChangeKind.Removed => PlannedChange.New,
             _ => PlannedChange.Changed,
         },

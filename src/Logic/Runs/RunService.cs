@@ -68,6 +68,7 @@ internal sealed class RunService(
     public async Task<BulkRunner> StartAsync(BulkPlan plan, CallContext call)
     {
         call.CheckNote();
+        plan.CheckSizes(MostWrittenBytes);
         RunList list = await log.ListAsync(call);
         string? undone = plan.Action?.UndoRun;
         UnfinishedRun[] ended =

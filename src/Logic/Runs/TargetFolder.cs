@@ -10,10 +10,10 @@ internal static class TargetFolder
 
     /// <summary>Puts names behind a folder. The first slash of whole keys is dropped, because the folder already ends with one.</summary>
     /// <param name="names">The names must differ from each other.</param>
-    /// <param name="areFullKeys">Whether the names are full keys, not relative to a folder. Names that all start with a slash are treated as full keys anyway.</param>
+    /// <param name="areFullKeys">Whether the names are full keys, not relative to a folder.</param>
     public static byte[][] Join(byte[] folder, IReadOnlyList<byte[]> names, bool areFullKeys)
     {
-        if (folder is [.., (byte)'/'] && (areFullKeys || names.All(name => name is [(byte)'/', ..])))
+        if (folder is [.., (byte)'/'] && areFullKeys)
         {
             byte[][] joined = [.. names.Select(name => (byte[])[.. folder, .. name is [(byte)'/', .. var relativeName] ? relativeName : name])];
 

@@ -31,8 +31,8 @@ public sealed class TargetFolderTests
     [InlineData("/b/", "/a/x|top", true, "/b/a/x|/b/top")]
     [InlineData("/b/", "/a|a", true, "/b//a|/b/a")]
     [InlineData("/b/", "/x|y", false, "/b//x|/b/y")]
-    [InlineData("/b/", "/x|/y", false, "/b/x|/b/y")]
+    [InlineData("/b/", "/x|/y", false, "/b//x|/b//y")]
     [InlineData("", "/a/x|top", true, "/a/x|top")]
-    public void Joining_a_folder_and_a_key_drops_the_double_slash_unless_two_keys_would_collide(string folder, string names, bool areWhole, string expected) =>
+    public void Only_a_full_key_loses_its_first_slash_unless_two_keys_would_collide(string folder, string names, bool areWhole, string expected) =>
         Assert.Equal(expected.Split('|'), TargetFolder.Join(Encoding.UTF8.GetBytes(folder), [.. names.Split('|').Select(Encoding.UTF8.GetBytes)], areWhole).Select(name => KeyText.Format(name)));
 }

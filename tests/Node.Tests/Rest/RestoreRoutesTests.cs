@@ -212,14 +212,15 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Hidden_values_are_neither_compared_nor_returned()
+    public async Task Hidden_values_are_neither_compared_nor_returned_nor_deleted()
     {
         await PutAsync("/prod/secret/same=1", "/prod/secret/changed=1");
         using MemoryStream backup = new(await SaveAsync());
-        await PutAsync("/prod/secret/changed=2");
+        await PutAsync("/prod/secret/changed=2", "/prod/secret/added=1");
         BackupQuery query = new("a.db", "/prod/"u8.ToArray()) { HiddenValues = ["/prod/secret/"u8.ToArray()] };
         BackupComparison comparison = await _node.Get<IBackupReadService>().CompareUploadAsync(query, backup, _caller);
-        Assert.Equal([(RestoreAction.Hidden, null), (RestoreAction.Hidden, null)], comparison.Differences.Select(key => (key.Action, key.Saved)));
+        Assert.Equal([RestoreAction.Hidden, RestoreAction.Hidden, RestoreAction.Hidden], comparison.Differences.Select(key => key.Action));
+        Assert.All(comparison.Differences, key => Assert.Null(key.Saved));
     }
 
     [Theory]

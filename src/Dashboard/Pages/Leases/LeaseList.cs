@@ -147,20 +147,29 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
     {
         try
         {
-            return await ReadLeaseAsync(id, call);
+            return await (mayHideKeys ? ReadVisibleAsync(id, call) : ReadLeaseAsync(id, call));
         }
         catch (EtcdException e) when (e.Error.Code == StatusCode.Unavailable)
         {
             return new LeaseRow(id, 0, 0, [], time.GetUtcNow());
         }
-        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied && mayHideKeys)
+    }
+
+    /// <summary>Reads a lease with its keys, or without them if the user may not read them all; null if it does not exist.</summary>
+    public async Task<LeaseRow?> ReadVisibleAsync(long id, CallContext call)
+    {
+        try
+        {
+            return await ReadLeaseAsync(id, call);
+        }
+        catch (EtcdException e) when (e.Error == EtcdErrors.PermissionDenied)
         {
             return await ReadLeaseAsync(id, withKeys: false, call) is { } row ? row with { HasHiddenKeys = true } : null;
         }
     }
 
     /// <summary>Reads a lease with its keys; null if it does not exist.</summary>
-    public async Task<LeaseRow?> ReadLeaseAsync(long id, CallContext call)
+    private async Task<LeaseRow?> ReadLeaseAsync(long id, CallContext call)
     {
         try
         {
@@ -178,7 +187,18 @@ internal sealed class LeaseList(ILeaseService leases, TimeProvider time)
         byte[][] keys = [.. answer.Keys.Take(LeaseRow.MaxKeys).Select(key => key.ToByteArray())];
         return answer.TTL < 0
             ? null
-            : new LeaseRow(id, answer.TTL, answer.GrantedTTL, keys, time.GetUtcNow()) { KeyCount = withKeys ? answer.Keys.Count : null };
+            : new LeaseRow(id, answer.TTL, answer.GrantedTTL, keys, time.GetUtcNow())
+            {
+                KeyCount = withKeys ? answer.Keys.Count : null,
+                KeysHash = answer.Keys.Sum(HashOf),
+            };
+    }
+
+    private static long HashOf(ByteString key)
+    {
+        HashCode hash = default;
+        hash.AddBytes(key.Span);
+        return hash.ToHashCode();
     }
 }
 
@@ -193,6 +213,9 @@ public sealed record LeaseRow(long Id, long SecondsLeft, long GrantedSeconds, IR
     /// <summary>Number of all its keys; null if they are hidden, or too many for the leader's memory.</summary>
     public int? KeyCount { get; init; } = Keys.Count;
 
+    /// <summary>A hash of all its keys, also of those beyond <see cref="MaxKeys"/>. Their order does not count.</summary>
+    public long KeysHash { get; init; }
+
     /// <summary>The user may not read all its keys, so the row has none of them.</summary>
     public bool HasHiddenKeys { get; init; }
 
@@ -204,6 +227,9 @@ public sealed record LeaseRow(long Id, long SecondsLeft, long GrantedSeconds, IR
 
     /// <summary>Whether the leader reported the lease. Without a leader, only its ID is known.</summary>
     public bool IsKnown => GrantedSeconds > 0;
+
+    /// <summary>Whether an earlier read has found the same set of keys. Two reads that could not list them count as equal.</summary>
+    public bool HasKeysOf(LeaseRow? earlier) => KeyCount == earlier?.KeyCount && KeysHash == (earlier?.KeysHash ?? 0);
 
     /// <summary>The time left now, assuming that the lease was not renewed since it was read.</summary>
     public TimeSpan Left(DateTimeOffset now)

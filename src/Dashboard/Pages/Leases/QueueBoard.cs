@@ -58,18 +58,12 @@ internal sealed class QueueBoard(IQueueBrowserService queues, ILeaseService leas
         }
     }
 
-    /// <summary>Reads a lease with its keys; null if the lease does not exist, or if the user cannot read all of its keys.</summary>
-    public async Task<LeaseRow?> ReadLeaseAsync(long lease, CallContext call)
-    {
-        try
-        {
-            return await _leases.ReadLeaseAsync(lease, call);
-        }
-        catch (EtcdException)
-        {
-            return null;
-        }
-    }
+    /// <summary>Reads one lock or election again, without changing the page; null if it has no keys.</summary>
+    public async Task<KeyQueue?> FindAsync(byte[] name, CallContext call) =>
+        (await queues.ListAsync(new QueueQuery(name, null, 1, PlacesPerQueue), call)).Queues.FirstOrDefault(queue => queue.Name.AsSpan().SequenceEqual(name));
+
+    /// <inheritdoc cref="LeaseList.ReadVisibleAsync"/>
+    public Task<LeaseRow?> ReadLeaseAsync(long lease, CallContext call) => _leases.ReadVisibleAsync(lease, call);
 
     /// <summary>Revokes a lease, which removes its key from the queue.</summary>
     public async Task RevokeAsync(long lease, CallContext call) => await leases.RevokeAsync(new LeaseRevokeRequest { ID = lease }, call);

@@ -44,25 +44,36 @@ public sealed class AccessAdmin(IAuthService auth, IAccessService access, TimePr
         }
     }
 
+    /// <summary>Reads what turning authentication on would do.</summary>
+    public async Task<EnablePlan> PlanEnableAsync(ICredentialService credentials, CallContext call)
+    {
+        AccessOverview overview = await access.OverviewAsync(call);
+        var setup = AuthSetup.Of(overview);
+        IReadOnlyList<NamedToken> tokens = setup.RecreatesRoot ? await credentials.ListTokensAsync(call) : [];
+        return new EnablePlan(
+            setup,
+            overview.Users.FirstOrDefault(user => user.Name == AuthSetup.Root)?.Roles ?? [],
+            [.. tokens.Where(token => token.User == AuthSetup.Root)]);
+    }
+
     /// <summary>Creates the user root and its role as needed, and turns authentication on.</summary>
     /// <param name="password">The new password of root. Ignored if root already has a password.</param>
-    public async Task EnableAsync(string password, CallContext call)
+    public async Task EnableAsync(EnablePlan plan, string password, CallContext call)
     {
-        var setup = AuthSetup.Of(await access.OverviewAsync(call));
-        if (setup is { HasRoot: true, HasPassword: false })
+        if (plan.Setup.RecreatesRoot)
         {
-            // A user that was created without a password cannot get a password later.
-            await auth.UserDeleteAsync(new AuthUserDeleteRequest { Name = AuthSetup.Root }, call);
+            await DeleteUserAsync(AuthSetup.Root, call);
         }
 
-        if (!setup.HasPassword)
+        if (!plan.Setup.HasPassword)
         {
-            await auth.UserAddAsync(new AuthUserAddRequest { Name = AuthSetup.Root, Password = password }, call);
+            await AddUserAsync(AuthSetup.Root, password, call);
         }
 
-        if (!setup.HasRole || !setup.HasPassword)
+        IEnumerable<string> keptRoles = plan.Setup.RecreatesRoot ? [] : plan.Roles;
+        foreach (string role in plan.Roles.Prepend(AuthSetup.Root).Except(keptRoles))
         {
-            await auth.UserGrantRoleAsync(new AuthUserGrantRoleRequest { User = AuthSetup.Root, Role = AuthSetup.Root }, call);
+            await GrantRoleAsync(AuthSetup.Root, role, call);
         }
 
         await auth.EnableAsync(new AuthEnableRequest(), call);
@@ -131,9 +142,22 @@ public sealed record AuthSetup(bool HasRoot, bool HasPassword, bool HasRole)
 
     public bool IsReady => HasRoot && HasPassword && HasRole;
 
+    /// <summary>A user that was created without a password cannot get a password later.</summary>
+    public bool RecreatesRoot => HasRoot && !HasPassword;
+
     public static AuthSetup Of(AccessOverview overview)
     {
         UserAccess? root = overview.Users.FirstOrDefault(user => user.Name == Root);
         return new AuthSetup(root is not null, root is { HasPassword: true }, root?.Roles.Contains(Root) == true);
     }
+}
+
+/// <summary>What turning authentication on does to the user root.</summary>
+/// <param name="Roles">The roles of root, which it keeps.</param>
+/// <param name="LostTokens">The tokens that end because root is created again.</param>
+public sealed record EnablePlan(AuthSetup Setup, IReadOnlyList<string> Roles, IReadOnlyList<NamedToken> LostTokens)
+{
+    /// <summary>Whether a dialog that has shown the earlier plan has asked for all that this one needs, and has named all that it revokes.</summary>
+    public bool IsCoveredBy(EnablePlan shown) =>
+        Setup.HasPassword == shown.Setup.HasPassword && LostTokens.All(token => shown.LostTokens.Any(named => named.Id == token.Id));
 }

@@ -22,8 +22,7 @@ internal sealed class SearchRoutes(
     RunService runs,
     RevisionParameter revisions,
     FileConversions conversions,
-    NameHints hints,
-    RestApiOptions rest) : IRestRoutes
+    NameHints hints) : IRestRoutes
 {
     private const int DefaultLimit = 1000;
     private const int MaxLimit = 5000;
@@ -208,7 +207,7 @@ internal sealed class SearchRoutes(
 
         BulkPlan plan = invalid == "keep" ? planned.Plan.Choose(static key => key.Breaks is null) : planned.Plan;
         FolderImport writes = await _transfer.PrepareAsync(plan, options, call.Context);
-        await TransferRoutes.AdmitAsync(writes, rest, call);
+        await TransferRoutes.AdmitAsync(writes, call);
         return (planned, writes);
     }
 }

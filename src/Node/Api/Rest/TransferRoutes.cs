@@ -21,7 +21,6 @@ internal sealed class TransferRoutes(
     RunService runs,
     RevisionParameter revisions,
     FileConversions conversions,
-    RestApiOptions rest,
     NameHints hints) : IRestRoutes
 {
     private readonly FolderTransfer _transfer = new(keys, runs, conversions);
@@ -135,17 +134,8 @@ internal sealed class TransferRoutes(
     }
 
     /// <summary>Takes the memory of a plan. Call it before the next conversion begins: a small request can make large values.</summary>
-    /// <exception cref="ProblemException">A value is too large.</exception>
-    internal static async Task AdmitAsync(FolderImport writes, RestApiOptions limits, RestCall call)
-    {
-        if (writes.FindLargerThan(limits.MaxRequestBytes) is { } key)
-        {
-            throw new ProblemException(
-                413, "too_large", $"{key} is larger than the {limits.MaxRequestBytes} bytes that this server takes (--max-request-bytes). Nothing was written.");
-        }
-
+    internal static async Task AdmitAsync(FolderImport writes, RestCall call) =>
         await HttpBuffers.MemoryOf(call.Http).Responses.TakeAsync(writes.Bytes, ClientBuffers.MaxWait, call.Context.Cancellation);
-    }
 
     /// <summary>Runs an admitted plan, and holds its memory until the request ends.</summary>
     /// <exception cref="ProblemException">The run has ended early.</exception>
@@ -199,7 +189,7 @@ internal sealed class TransferRoutes(
     private async Task<FolderImport> PlanAsync(string fileName, ByteString body, ImportOptions options, RestCall call)
     {
         FolderImport import = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
-        await AdmitAsync(import, rest, call);
+        await AdmitAsync(import, call);
         return import;
     }
 

@@ -126,7 +126,8 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
             Revision = Revision > 0 ? Revision : page.Header.Revision;
             foreach (KeyValue added in page.Kvs.Where(kv => !_lastRevisions.ContainsKey(kv.Key)))
             {
-                Add(new BackupDifference(added.Key.ToByteArray(), RestoreAction.Delete, added.ModRevision));
+                // A hidden key may be the only copy of a value whose earlier key is not restored.
+                Add(new BackupDifference(added.Key.ToByteArray(), IsHidden(added) ? RestoreAction.Hidden : RestoreAction.Delete, added.ModRevision));
             }
 
             next = page.More ? ByteString.CopyFrom([.. page.Kvs[^1].Key.Span, 0]) : null;
@@ -146,7 +147,7 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
     /// <summary>Returns null if the key needs no change.</summary>
     private RestoreAction? ActionOf(KeyValue saved, KeyValue? current)
     {
-        if (query.HiddenValues.Any(prefix => saved.Key.Span.StartsWith(prefix)))
+        if (IsHidden(saved))
         {
             return RestoreAction.Hidden;
         }
@@ -164,6 +165,8 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
 
         return hasSameValue && current.Lease == saved.Lease ? null : RestoreAction.Update;
     }
+
+    private bool IsHidden(KeyValue kv) => query.HiddenValues.Any(prefix => kv.Key.Span.StartsWith(prefix));
 
     private void Add(BackupDifference difference)
     {

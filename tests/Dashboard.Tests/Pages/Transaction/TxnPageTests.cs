@@ -79,6 +79,7 @@ public sealed class TxnPageTests : IAsyncDisposable
         Assert.Equal(["puts k (1 B) done", "reads the first 100 keys that begin with /c/ 2 keys", "deletes none no keys found"], outcomes);
         Assert.Equal(["/c/1", "<i>one</i>"], page.FindAll(".txn-result tbody tr")[0].Children.Take(2).Select(cell => cell.TextContent));
         page.Find("form").Submit();
+        Button(page, "Run again").Click();
         page.WaitForAssertion(() => Assert.Contains("A condition was false, and Else ran", page.Find(".txn-result h2").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
     }
 

@@ -47,6 +47,8 @@ public sealed class RepeatedSubmitJourneyTests(ChromiumFixture chromium)
         await using Window window = await OpenAsync(link, "/ui/txn?then=put%20k%20v");
         for (int runs = 1; runs <= 2; runs++)
         {
+            // The same lines would run again only after a question.
+            await window.Page.Locator(".txn textarea[name=value]").FillAsync($"v{runs}");
             await WriteOnceAsync(node, window.Page.Locator(".txn input[name=note]"), $"[role=status][data-result='{runs}']", runs);
         }
     }
