@@ -150,7 +150,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
             [
-                "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "FinishForm", "KeyCopyDialog", "KeyHistory", "KeyPanel",
+                "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "FinishForm", "ImportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel",
                 "LiveComponent", "NewKey", "PageServices", "PastKey", "PlanRun", "ReplaceForm", "RestoreForm", "UndoNote", "UnsavedRows",
                 "ValueEndpoint",
             ],
