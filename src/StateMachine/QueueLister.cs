@@ -136,7 +136,7 @@ internal sealed class QueueLister(MvccStore kv, Lessor leases, AuthState access,
         }
 
         bool isCandidate = QueueKey.TryName(found.Key.Span, found.Lease, out ReadOnlySpan<byte> queueName) && queueName.SequenceEqual(name.Span);
-        byte[] value = found.Value.Span[..Math.Min(found.Value.Length, QueuePlace.ValueBytesShown)].ToArray();
+        byte[] value = found.Value.Span[..Math.Min(found.Value.Length, PreviewQuery.MaxValueBytes)].ToArray();
         return new QueuePlace(found.Key.ToByteArray(), found.Lease, isCandidate, found.CreateRevision, value, found.Value.Length);
     }
 

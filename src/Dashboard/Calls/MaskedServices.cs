@@ -22,8 +22,9 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
 
     public async ValueTask<IReadOnlyList<KeyPreview>> PreviewAsync(PreviewQuery query, CallContext context)
     {
-        IReadOnlyList<KeyPreview> previews = await inner.PreviewAsync(query, context);
-        return await ValueAdmission.RunAsync<IReadOnlyList<KeyPreview>>(() => [.. previews.Select(masks.Of)], context);
+        // The name that marks a secret can follow it.
+        IReadOnlyList<KeyPreview> previews = await inner.PreviewAsync(query with { MaxBytes = PreviewQuery.MaxValueBytes }, context);
+        return await ValueAdmission.RunAsync<IReadOnlyList<KeyPreview>>(() => [.. previews.Select(preview => masks.Of(preview, query.MaxBytes))], context);
     }
 
     public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);

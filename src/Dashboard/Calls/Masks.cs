@@ -42,9 +42,10 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     /// <summary>Excludes masked values from the comparison with a backup: an uploaded one could test a guess.</summary>
     public BackupQuery Of(BackupQuery query) => query with { HiddenValues = [.. query.HiddenValues, .. prefixes] };
 
-    public KeyPreview Of(KeyPreview preview) => preview with
+    /// <param name="shownBytes">The value is cut to this length after it was judged.</param>
+    public KeyPreview Of(KeyPreview preview, int shownBytes) => preview with
     {
-        ValueStart = IsMasked(preview.Key) || preview.ValueStart is not { } start ? null : StartOf(preview.Key, start, preview.ValueBytes),
+        ValueStart = IsMasked(preview.Key) || preview.ValueStart is not { } start ? null : StartOf(preview.Key, start, preview.ValueBytes, shownBytes),
         Origin = Of(preview.Key, preview.Origin),
     };
 
@@ -141,8 +142,10 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     // A candidate with a value marks its queue as an election, so an empty value must stay empty.
     private QueuePlace Of(QueuePlace place)
     {
-        byte[] value = place.ValueBytes > 0 && IsMasked(place.Key) ? Mask.ToByteArray() : StartOf(place.Key, place.Value, place.ValueBytes);
-        return ReferenceEquals(value, place.Value) ? place : place with { Value = value, ValueBytes = value.Length };
+        byte[] value = place.ValueBytes > 0 && IsMasked(place.Key) ? Mask.ToByteArray() : JudgeStart(place.Key, place.Value, place.ValueBytes);
+        return ReferenceEquals(value, place.Value)
+            ? place with { Value = Cut(value, QueuePlace.ValueBytesShown) }
+            : place with { Value = value, ValueBytes = value.Length };
     }
 
     private bool HidesWhole(byte[] key, ByteString? value) =>
@@ -151,7 +154,11 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     private ByteString ValueOf(byte[] key, ByteString value) =>
         ReplacementOf(new KeyValue { Key = ByteString.CopyFrom(key), Value = value }) ?? value;
 
-    private byte[] StartOf(byte[] key, byte[] start, long valueBytes) =>
+    private static byte[] Cut(byte[] value, int length) => value.Length > length ? value[..length] : value;
+
+    private byte[] StartOf(byte[] key, byte[] start, long valueBytes, int shownBytes) => Cut(JudgeStart(key, start, valueBytes), shownBytes);
+
+    private byte[] JudgeStart(byte[] key, byte[] start, long valueBytes) =>
         HidesSecretsNow ? Secrets.HideStart(key, start, isWhole: start.Length == valueBytes) : start;
 
     private ByteString? ReplacementOf(KeyValue kv)

@@ -19,8 +19,8 @@ internal static partial class Secrets
     private const int MaxNameLength = 64;
     private const int HintPieceBytes = 16_000;
 
-    /// <summary>More than the longest hint.</summary>
-    private const int HintOverlapBytes = 64;
+    /// <summary>More than the longest hint, with each of its characters escaped.</summary>
+    private const int HintOverlapBytes = 128;
 
     /// <summary>At each hint, the patterns look at some hundred characters around it.</summary>
     private const int StepsPerHint = 256;
@@ -69,8 +69,19 @@ internal static partial class Secrets
 
     private const string SecretManifest = @"kind""?:\s{0,8}[""']?Secret\b";
 
-    // A URL, or the address of a database as Go's MySQL driver takes it.
-    private const string PasswordOfAddress = @"://[^/\s:@]{0,256}:[^/\s@]{1,256}@|:[^\s@]{1,256}@(tcp[46]?|unix)\(";
+    // An image is pinned with name:tag@sha256:digest.
+    private const string EndOfLogin = @"@(?!sha\d{3}:)";
+
+    // A login with a slash or an @ looks like a path, so it must be one unquoted word, and its password must not begin like a port.
+    private const string LoginOfUrl = @"://[^/\s:@]{0,256}:[^/\s@]{1,256}" + EndOfLogin
+        + @"|://(:|[^/\s:?#""<>\[]{1,256}(/[^/\s:?#""<>]{1,256})?:(?!\d{1,5}[/?#,;]))[^\s""<>]{1,256}" + EndOfLogin;
+
+    // A short name, such as git or app, is a user.
+    private const string TokenAsUser = @"://(?=[\w.~%+=-]{0,255}[a-z])(?=[\w.~%+=-]{0,255}\d)[\w.~%+=-]{20,256}:?@";
+
+    // A URL, or the address of a database as Go's MySQL driver and Oracle's JDBC driver take it.
+    private const string PasswordOfAddress = LoginOfUrl + "|" + TokenAsUser
+        + @"|:\S{1,256}@(tcp[46]?|unix)\(|jdbc:oracle:\w{1,16}:[^/\s@]{1,256}/\S{1,256}@";
 
     // Headers of HTTP, Docker's logins, a JSON Web Token, or a private key.
     private const string KnownCredential =
@@ -81,10 +92,10 @@ internal static partial class Secrets
         + @"|xox[abprs]-[\w-]{10}|hooks\.slack\.com/services/|(AKIA|ASIA)[0-9A-Z]{16}|AIza[\w-]{30}|LTAI\w{12}|hvs\.[\w-]{20}|npm_[A-Za-z0-9]{30}"
         + @"|AGE-SECRET-KEY-1|wet_\w{16})";
 
-    // Each match of the patterns contains one of these. Most values have none, and need no further work.
+    // Each match of the patterns contains one of these, once its escapes are decoded. Most values have none, and need no further work.
     private static readonly SearchValues<string> Hints = SearchValues.Create(
         [
-            "pass", "pw", "secret", "cred", "token", "key", "auth", "://", "@tcp", "@unix", "bearer ", ".eyJ",
+            "pass", "pw", "secret", "cred", "token", "key", "auth", "://", "@tcp", "@unix", "jdbc:oracle", "bearer ", ".eyJ",
             "密", "钥", "鑰", "口令", "令牌", "凭", "憑",
             "k_live_", "k_test_", "whsec_", "sk-", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "hooks.slack",
             "AKIA", "ASIA", "AIza", "LTAI", "hvs.", "npm_", "wet_",
@@ -130,14 +141,22 @@ internal static partial class Secrets
     }
 
     /// <summary>Whether a text contains a secret by the rule for whole values.</summary>
-    public static bool HasContent(string text)
+    public static bool HasContent(string text) => InAnySpelling(text, MatchesContent);
+
+    /// <summary>Whether a part of a text contains a secret, or has a word that could name one.</summary>
+    public static bool IsMentionedIn(string text) => InAnySpelling(text, Mentions);
+
+    // A backslash is no escape in some formats, as in DOMAIN\token, so the stored spelling counts too.
+    private static bool InAnySpelling(string text, Func<string, bool> test) =>
+        test(text) || (text.Contains('\\') && test(new string(JsonEscapes.Decode(text.ToCharArray()))));
+
+    private static bool MatchesContent(string text)
     {
         ChargeHints(text);
         return SecretContent().IsMatch(text);
     }
 
-    /// <summary>Whether a part of a text contains a secret, or has a word that could name one.</summary>
-    public static bool IsMentionedIn(string text)
+    private static bool Mentions(string text)
     {
         ValueBudget.Step(1 + text.Length);
         if (!text.AsSpan().ContainsAny(Hints))
@@ -159,7 +178,7 @@ internal static partial class Secrets
             }
         }
 
-        return HasContent(text);
+        return MatchesContent(text);
     }
 
     /// <summary>Whether a name, such as APP_KEY, may be that of a secret. It counts only in a text that has other secrets.</summary>
@@ -231,7 +250,8 @@ internal static partial class Secrets
         for (int start = 0; start < value.Length && !hasHint; start += HintPieceBytes)
         {
             ReadOnlySpan<byte> piece = value[start..Math.Min(start + HintPieceBytes + HintOverlapBytes, value.Length)];
-            hasHint = text.AsSpan(0, Encoding.UTF8.GetChars(piece, text)).ContainsAny(Hints);
+            Span<char> stored = text.AsSpan(0, Encoding.UTF8.GetChars(piece, text));
+            hasHint = stored.ContainsAny(Hints) || (stored.Contains('\\') && JsonEscapes.Decode(stored).ContainsAny(Hints));
         }
 
         ArrayPool<char>.Shared.Return(text);
@@ -249,7 +269,7 @@ internal static partial class Secrets
 
         // Binary formats, such as CBOR and MessagePack, have no sign between a name and its value. A cut can split a character.
         bool isBinary = !KeyText.IsText(isCut ? value[..(value.LastIndexOfAnyInRange((byte)0, (byte)0x7f) + 1)] : value);
-        return HasContent(text) || (isCut && CutSecret().IsMatch(text)) || (isBinary && LongWord().IsMatch(text));
+        return HasContent(text) || (isCut && InAnySpelling(text, CutSecret().IsMatch)) || (isBinary && LongWord().IsMatch(text));
     }
 
     // With a byte order mark, or with ASCII at the start.

@@ -36,7 +36,7 @@ public sealed record KeyQueue(byte[] Name, IReadOnlyList<QueuePlace> Places, lon
 /// <param name="IsCandidate">False if the key does not have the form of a lock or election key. Such a key never gets the lock, but the keys after it still
 /// wait for it.</param>
 /// <param name="CreateRevision">Determines the order of the queue; the key with the lowest revision is first.</param>
-/// <param name="Value">The first <see cref="ValueBytesShown"/> bytes of the value.</param>
+/// <param name="Value">The first <see cref="PreviewQuery.MaxValueBytes"/> bytes of the value. Pages judge its secrets by them, and show fewer.</param>
 /// <param name="ValueBytes">Length of the whole value.</param>
 public sealed record QueuePlace(byte[] Key, long Lease, bool IsCandidate, long CreateRevision, byte[] Value, long ValueBytes)
 {

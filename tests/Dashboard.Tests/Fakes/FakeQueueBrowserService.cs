@@ -50,7 +50,7 @@ internal sealed class FakeQueueBrowserService(FakeStore store) : IQueueBrowserSe
         kv.Lease,
         Name(kv) is { } its && its.AsSpan().SequenceEqual(name),
         kv.CreateRevision,
-        kv.Value.Span[..Math.Min(kv.Value.Length, QueuePlace.ValueBytesShown)].ToArray(),
+        kv.Value.Span[..Math.Min(kv.Value.Length, PreviewQuery.MaxValueBytes)].ToArray(),
         kv.Value.Length);
 
     private static byte[]? Name(KeyValue kv) => QueueKey.TryName(kv.Key.Span, kv.Lease, out ReadOnlySpan<byte> name) ? name.ToArray() : null;

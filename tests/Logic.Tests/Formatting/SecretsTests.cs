@@ -160,6 +160,72 @@ public sealed class SecretsTests
         Assert.Equal(KubernetesYaml.Of(secret, secrets: SecretDisplay.Compared)!.Text, KubernetesYaml.Of(hidden, secrets: SecretDisplay.Shown)!.Text);
     }
 
+    [Theory]
+    [InlineData("smtp://mailer@example.org:hunter2@mail.example.org:587")]
+    [InlineData("redis://:hunter2/x+Yw==@cache:6379/0")]
+    [InlineData("redis://:123/hunter2@cache")]
+    [InlineData("postgres://app:hunter2/x@db")]
+    [InlineData("postgres://app:123456/hunter2@db")]
+    [InlineData("postgres://app:@hunter2@db")]
+    [InlineData("amqp://shop/app:hunter2@queue")]
+    [InlineData("oci://app:hunter2@host/app@sha256:0a1b")]
+    [InlineData("app:P@hunter2@tcp(db:3306)/shop")]
+    [InlineData("jdbc:oracle:thin:app/hunter2@db:1521/shop")]
+    [InlineData("https://hunter2hunter2hunter@example.org/1")]
+    [InlineData("https://hunter2hunter2hunter:@example.org/1")]
+    public void The_login_of_an_address_is_hidden(string address)
+    {
+        Assert.Equal(HiddenValue.Dots, Shown("/a", address));
+        Assert.Equal($"[\"{HiddenValue.Dots}\"]", Shown("/a", $"[\"{address}\"]"));
+        Assert.Equal($"port: 1\nurl: {HiddenValue.Dots}", Shown("/a", $"port: 1\nurl: {address}"));
+    }
+
+    [Theory]
+    [InlineData("https://host:8443/@team/x")]
+    [InlineData("https://[::1]:8443/@team/x")]
+    [InlineData("https://host:8443?to=a/b@example.org")]
+    [InlineData("https://host/v1/users/x:get/a@b")]
+    [InlineData("ghcr.io/org/app@sha256:0a1b")]
+    [InlineData("oci://host/app:1.2@sha256:0a1b")]
+    [InlineData("docker://alpine:3@sha256:0a1b")]
+    [InlineData("actions/checkout@v4")]
+    [InlineData("ssh://git@host")]
+    [InlineData("ssh://git@host:22/shop.git@main")]
+    [InlineData("postgres://app@db")]
+    [InlineData("https://hunter2hunter2hunte@example.org")]
+    [InlineData("https://deploymentsofthewholeshop@example.org")]
+    [InlineData("https://01234567890123456789@example.org")]
+    [InlineData("app/shop@db:1521")]
+    [InlineData("jdbc:oracle:thin:@db:1521/shop")]
+    [InlineData("{\"url\":\"http://host/x\",\"owner\":\"ann@example.org\"")]
+    public void An_address_without_a_secret_stays(string address) => Assert.Null(Shown("/a", address));
+
+    [Theory]
+    [InlineData("""{"url":"postgres:\/\/app:hunter2@db\/shop"}""")]
+    [InlineData("""{"\u5bc6\u7801":"hunter2"}""")]
+    [InlineData("""{"\u0070\u0061\u0073\u0073word":"hunter2"}""")]
+    [InlineData("\uFEFF" + """{"url":"postgres:\/\/app:hunter2@db"}""")]
+    [InlineData("\"postgres:\\/\\/app:hunter2@db\"")]
+    [InlineData("""{"inner":"{\"url\":\"postgres:\\\/\\\/app:hunter2@db\"}"}""")]
+    [InlineData("""{"conf":"port 1\npass: hunter2"}""")]
+    [InlineData(@"\u5BC6\u7801=hunter2")]
+    [InlineData(@"url=jdbc\:oracle\:thin\:app/hunter2@db")]
+    [InlineData(@"DOMAIN\token=hunter2")]
+    [InlineData("port: 1\npassword: x\nurl: \"postgres:\\/\\/app:hunter2\\u0040db\"")]
+    public void A_secret_is_hidden_whatever_its_escapes(string value)
+    {
+        Assert.DoesNotContain("hunter2", Shown("/a", value) ?? value, StringComparison.Ordinal);
+        Assert.True(HiddenValue.Is(Secrets.HideStart("/a"u8, Encoding.UTF8.GetBytes(value), isWhole: false)));
+    }
+
+    [Fact]
+    public void An_escaped_password_that_is_cut_off_is_hidden() =>
+        Assert.True(HiddenValue.Is(Secrets.HideStart("/a"u8, """{"url":"postgres:\/\/app:hunt"""u8.ToArray(), isWhole: false)));
+
+    [Fact]
+    public void Escapes_alone_hide_no_value_however_large_it_is() =>
+        Assert.Null(Shown("/a", $"[{string.Join(',', Enumerable.Repeat(@"[""\u5317\u4eac\/""]", 80_000))}]"));
+
     private static string? Shown(string key, string value) =>
         Secrets.Hide(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value)) is { } hidden
             ? HiddenValue.WithoutHashes(Encoding.UTF8.GetString(hidden))

@@ -124,12 +124,12 @@ public sealed class QueueListerTests
     [Fact]
     public void Places_and_values_are_bounded()
     {
-        Enter("job", 1, new string('x', 1000));
+        Enter("job", 1, new string('x', 5000));
         Enter("job", 2);
         Enter("job", 3);
         KeyQueue queue = Assert.Single(List(places: 2).Queues);
         Assert.Equal((2, 3L), (queue.Places.Count, queue.Count));
-        Assert.Equal((QueuePlace.ValueBytesShown, 1000L), (queue.Places[0].Value.Length, queue.Places[0].ValueBytes));
+        Assert.Equal((PreviewQuery.MaxValueBytes, 5000L), (queue.Places[0].Value.Length, queue.Places[0].ValueBytes));
         Assert.Contains("limit is 0", Assert.Throws<EtcdException>(() => List(limit: 0)).Message, StringComparison.Ordinal);
         Assert.Contains("places is 101", Assert.Throws<EtcdException>(() => List(places: 101)).Message, StringComparison.Ordinal);
     }

@@ -110,4 +110,32 @@ public sealed class PreviewTests
 
         public override long GetTimestamp() => _timestamp += TimestampFrequency;
     }
+
+    [Theory]
+    [InlineData(400, true)]
+    [InlineData(4000, true)]
+    [InlineData(4096, false)]
+    public async Task A_value_is_judged_by_more_bytes_than_its_row_shows(int distance, bool isHidden)
+    {
+        await using DashboardContext context = new();
+        string filler = new('x', distance);
+        context.Store.Put("json", $$"""{"value":"hunter2{{filler}}","name":"SIGNING_KEY"}""");
+        context.Store.Put("yaml", $"x-db: &p hunter2\nnote: {filler}\npassword: *p");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");
+        page.WaitForAssertion(() => Assert.Equal(2, page.FindAll(".entry__value").Count));
+        int length = isHidden ? HiddenValue.Dots.Length : ValuePreview.MaxBytes + 1;
+        Assert.All(page.FindAll(".entry__value"), value => Assert.Equal(length, value.TextContent.Length));
+    }
+
+    [Theory]
+    [InlineData("API_KEY", 26)]
+    [InlineData("HOST", QueuePlace.ValueBytesShown)]
+    public async Task The_value_of_a_candidate_is_judged_before_it_is_cut(string name, int shownBytes)
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("boss/1", $$"""{"value":"{{new string('x', 400)}}","name":"{{name}}"}""", lease: 1);
+        IQueueBrowserService queues = context.Services.GetRequiredService<PageServices>().Get<IQueueBrowserService>();
+        QueuePage page = await queues.ListAsync(new QueueQuery(default, null, 1, 1), CallContext.None);
+        Assert.Equal(shownBytes, page.Queues[0].Places[0].Value.Length);
+    }
 }
