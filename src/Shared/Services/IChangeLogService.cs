@@ -63,7 +63,10 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
     /// <summary>Only changes that create or update a key.</summary>
     public bool ExcludesDeletes { get; init; }
 
-    /// <summary>Leaves out all changes of keys that are <see cref="RecordedChange.IsBusy">busy</see> now.</summary>
+    /// <summary>
+    /// Leaves out all changes of keys that are <see cref="RecordedChange.IsBusy">busy</see> now. Of a deleted key with five or more kept
+    /// changes, only the deletion is listed.
+    /// </summary>
     public bool ExcludesBusyKeys { get; init; }
 
     /// <summary>Only the changes of each key's newest revision. The other filters apply to those.</summary>

@@ -16,6 +16,9 @@ internal readonly record struct BusyKeys(long FirstRevision)
     public static BusyKeys At(long revision, OriginLog origins) =>
         origins.Find(revision) is { } newest ? new BusyKeys(origins.FirstSince(newest.TimeMs - PeriodMs)) : None;
 
+    /// <summary>Whether a deleted key has enough kept changes, with its deletion, to have been busy. It counts whenever they were made.</summary>
+    public static bool HasEnded(in KeyState state) => state is { Newest.IsTombstone: true, Past.Count: >= MinChanges - 1 };
+
     /// <summary>A deleted key has version 0. After a compaction, the oldest kept change stands for the removed ones.</summary>
     public bool Contains(in KeyState state) =>
         state is { Version: >= MinChanges, Past.Count: > 0 and int earlier }

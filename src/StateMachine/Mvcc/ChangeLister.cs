@@ -162,7 +162,8 @@ internal sealed class ChangeLister(MvccStore store)
                     ref readonly KeyState state = ref leaf.States[slot];
                     bool isRecent = state.Newest.Main >= firstRevision;
                     bool isBusy = isRecent && busy != BusyKeys.None && busy.Contains(state);
-                    long firstOfKey = query.OnlyNewestOfKeys ? state.Newest.Main : firstRevision;
+                    bool showsOnlyNewest = query.OnlyNewestOfKeys || (query.ExcludesBusyKeys && BusyKeys.HasEnded(state));
+                    long firstOfKey = showsOnlyNewest ? state.Newest.Main : firstRevision;
                     resumeAt = isRecent && !(isBusy && query.ExcludesBusyKeys)
                         ? CopyChanges(key, state, isBusy, resumeAt, compacted, firstOfKey, batch)
                         : null;

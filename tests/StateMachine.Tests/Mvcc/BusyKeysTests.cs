@@ -48,6 +48,20 @@ public sealed class BusyKeysTests
     }
 
     [Theory]
+    [InlineData(3, 4)]
+    [InlineData(4, 1)]
+    [InlineData(120, 1)]
+    public void A_deleted_key_with_five_changes_shows_only_its_deletion(int puts, int listed)
+    {
+        PutAt("key", [.. Enumerable.Range(0, puts).Select(i => i * 100_000L)]);
+        Assert.Equal(puts, List(All with { ExcludesBusyKeys = true }).Count);
+        Apply(TestMachine.Of(TestMachine.DeleteOf("key")), puts * 100_000L);
+        IReadOnlyList<RecordedChange> changes = List(All with { ExcludesBusyKeys = true });
+        Assert.Equal((listed, ChangeKind.Deleted), (changes.Count, changes[0].Kind));
+        Assert.Equal(puts + 1, List(All).Count);
+    }
+
+    [Theory]
     [InlineData(10_000, true)]
     [InlineData(70_000, false)]
     public void After_a_compaction_the_oldest_kept_change_counts_once_the_key_has_changed_again(long nextMs, bool isBusy)

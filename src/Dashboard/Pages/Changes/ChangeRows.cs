@@ -17,6 +17,12 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
     /// <summary>Changes of this revision and before it were not read, although a run of the page may have some; 0 if all were read.</summary>
     private long _unreadRevision;
 
+    /// <summary>The revisions within which the page begins or ends.</summary>
+    private long?[] _splitRevisions = [];
+
+    /// <summary>Changes up to this revision may be missing, because of a compaction or a filter of keys.</summary>
+    private long _incompleteRevision;
+
     /// <summary>The run in whose row a change is counted, with its user; null for a change with a row of its own.</summary>
     public (RunMark Mark, string User)? RunOf(RecordedChange change) =>
         foldsRuns && RunMark.Of(change.Origin) is { } mark ? (mark, change.Origin!.User) : null;
@@ -65,7 +71,10 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
             if (page.Next is not { } next || readCount >= MaxReadChanges || !(needsRows || next.Revision > oldestRunStart))
             {
                 _unreadRevision = page.Next?.Revision ?? 0;
-                return first with { Changes = listed, Next = nextPage ?? page.Next };
+                ChangePlace? end = nextPage ?? page.Next;
+                _splitRevisions = [query.Before is { Ordinal: > 0 } ? query.Before?.Revision : null, end is { Ordinal: > 0 } ? end?.Revision : null];
+                _incompleteRevision = SelectsKeys(query) ? long.MaxValue : page.CompactRevision - 1;
+                return first with { Changes = listed, Next = end };
             }
 
             // Each request passes the keys that changed since, so a long run is read in growing steps.
@@ -80,9 +89,16 @@ internal sealed class ChangeRows(IChangeLogService changes, bool foldsRuns)
         .. listed.GroupBy(change => RunOf(change) is { } run ? new RowKey(run.Mark, run.User, 0) : new RowKey(null, "", change.Place.Revision))
             .Select(group => new ChangeGroup(group.First().Place.Revision, group.First().Origin, [.. group.Reverse()], group.Key.Run)
             {
-                IsCut = _unreadRevision > group.Key.Run?.Revision,
+                IsCut = _unreadRevision > group.Key.Run?.Revision
+                    || group.Last().Place.Revision <= _incompleteRevision
+                    || (group.Key.Run is null && _splitRevisions.Contains(group.Key.Revision)),
             }),
     ];
+
+    // A prefix is no such filter: the list and its Undo are about that folder.
+    private static bool SelectsKeys(ChangesQuery query) =>
+        query is { Contains.IsEmpty: false } or { FirstKey.IsEmpty: false } or { EndKey.IsEmpty: false }
+            or { Kind: not null } or { ExcludesDeletes: true } or { ExcludesBusyKeys: true };
 
     private sealed record RowKey(RunMark? Run, string User, long Revision);
 }
@@ -100,24 +116,29 @@ internal sealed record ChangeGroup(long Revision, ChangeOrigin? Origin, IReadOnl
     /// <summary>Null for none. The changes of masked keys come without it.</summary>
     public string? Note { get; } = Changes.FirstOrDefault(change => change.Origin is { Note.Length: > 0 })?.Origin?.Note;
 
-    /// <summary>The run may have older changes, which were not read.</summary>
+    /// <summary>The run or the transaction may have changes that were not read.</summary>
     public bool IsCut { get; init; }
 
     public FoldRole Fold { get; init; }
 
     /// <summary>What a run did, such as "540 keys from /old/ to /new/"; empty for a transaction.</summary>
-    public string Summary { get; } = Run is null ? "" : Summarize(Run.Kind, Changes);
+    public string Summary => field ??= Run is null ? "" : Summarize(Run.Kind, Changes);
 
-    private static string Summarize(RunKind kind, IReadOnlyList<RecordedChange> changes)
+    /// <summary>Such as "at least 49 keys".</summary>
+    public string Size => CountOf(Changes.Count);
+
+    private string CountOf(int keys) => (IsCut ? "at least " : "") + Units.Plural(keys, "key", "keys");
+
+    private string Summarize(RunKind kind, IReadOnlyList<RecordedChange> changes)
     {
         RecordedChange[] deleted = [.. changes.Where(change => change.Kind == ChangeKind.Deleted)];
         RecordedChange[] written = [.. changes.Where(change => change.Kind != ChangeKind.Deleted)];
         if (kind is RunKind.Move or RunKind.Rename && deleted.Length > 0 && written.Length > 0)
         {
-            return $"{Units.Plural(deleted.Length, "key", "keys")}{Place("from", deleted)}{Place("to", written)}";
+            return $"{CountOf(deleted.Length)}{Place("from", deleted)}{Place("to", written)}";
         }
 
-        return changes is [var only] ? KeyText.FormatShared(only.Key) : Units.Plural(changes.Count, "key", "keys") + Place("in", changes);
+        return changes is [var only] && !IsCut ? KeyText.FormatShared(only.Key) : Size + Place("in", changes);
     }
 
     private static string Place(string word, IReadOnlyList<RecordedChange> changes) => FolderOf(changes) is { Length: > 0 } folder ? $" {word} {folder}" : "";

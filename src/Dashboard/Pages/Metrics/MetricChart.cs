@@ -41,6 +41,19 @@ public sealed record MetricChart(Metric Metric, IReadOnlyList<MetricSeries> Seri
     public string LatestText(MetricSeries series) =>
         MetricText.Of(Metric.HasBars ? series.Values.LastOrDefault(double.IsFinite, double.NaN) : series.Now, Metric.Unit);
 
+    /// <summary>Combines the points up to a last one, and names their peak, so that a table loses no burst.</summary>
+    public string TextOfRow(MetricSeries series, int last, int points)
+    {
+        double[] KnownOf(IReadOnlyList<double> all) => [.. all.Take(Math.Max(0, last + 1 - points)..(last + 1)).Where(double.IsFinite)];
+        double[] values = KnownOf(series.Values);
+        return values.Length == 0 ? TextOf(double.NaN, null) : Metric.OverTime switch
+        {
+            MetricFold.Sum => TextOf(values.Sum(), null),
+            MetricFold.Worst => TextOf(values.Max(), null),
+            var fold => TextOf(fold == MetricFold.Average ? values.Average() : values[^1], values.Concat(KnownOf(series.Peaks ?? [])).Max()),
+        };
+    }
+
     private string TextsOf(MetricSeries series)
     {
         StringBuilder texts = new();

@@ -4,12 +4,13 @@ using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Overview;
 
 /// <summary>
-/// Reads the rows of Recent changes: each key once, with its last change. While busy keys such as heartbeats are written, the keys that
-/// are not busy come first.
+/// Reads the rows of Recent changes: each key once, with its last change, and each bulk operation once. While busy keys such as heartbeats
+/// are written, the keys that are not busy come first.
 /// </summary>
 internal sealed class RecentReader(IChangeLogService changes, ValueHistory values)
 {
@@ -18,10 +19,8 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
     /// <summary>More than the rows that <see cref="ReloadPace"/> calls calm, so that a flood is noticed.</summary>
     private const int ChangesPerRead = 12;
 
-    /// <summary>The search for other keys passes all busy keys, so it is rare, and does not go far back.</summary>
+    /// <summary>The search for other keys passes all busy keys, so it is rare.</summary>
     private static readonly TimeSpan SearchInterval = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan SearchPeriod = TimeSpan.FromMinutes(10);
 
     private ChangeDetails? _details;
     private long _revision;
@@ -54,15 +53,16 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
             _revision = page.Revision;
             _others = page.Changes.Any(change => change.IsBusy) ? await ReadOthersAsync(page, now, call) : [];
             RecordedChange[] keys = FirstOfEachKey([.. _others, .. page.Changes]);
-            if (keys.Length < MaxRows && page.Next is not null)
+            if (Group(keys).Length < MaxRows && page.Next is not null)
             {
-                ChangeListPage more = await changes.ListAsync(query with { OnlyNewestOfKeys = true }, call);
-                keys = FirstOfEachKey([.. keys, .. more.Changes]);
+                keys = FirstOfEachKey([.. keys, .. await ListKeysAsync(query, call)]);
             }
 
-            RecordedChange[] shown = [.. keys.Take(MaxRows)];
-            IReadOnlyDictionary<ChangePlace, ChangeDetail> details = await _details.ReadAsync(shown, page.CompactRevision, call);
-            return new RecentList(RowsOf(shown, details), OmitsBusyKeys: keys.Skip(MaxRows).Any(change => change.IsBusy));
+            RecordedChange[][] rows = Group(keys);
+            RecordedChange[][] shown = [.. rows.Take(MaxRows)];
+            RecordedChange[] singles = [.. shown.Where(row => row.Length == 1).Select(row => row[0])];
+            IReadOnlyDictionary<ChangePlace, ChangeDetail> details = await _details.ReadAsync(singles, page.CompactRevision, call);
+            return new RecentList(RowsOf(shown, details), OmitsBusyKeys: rows.Skip(MaxRows).Any(row => row[0].IsBusy));
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.PermissionDenied)
         {
@@ -74,31 +74,51 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
     /// <summary>Returns the newest changes of keys that are not busy. Between two searches, the last changes update the result.</summary>
     private async Task<IReadOnlyList<RecordedChange>> ReadOthersAsync(ChangeListPage last, DateTimeOffset now, CallContext call)
     {
-        if (changes.OriginOf(last.Revision) is not { } newest)
-        {
-            return [];
-        }
-
-        long sinceMs = (newest.Time - SearchPeriod).ToUnixTimeMilliseconds();
         if (WallClock.HasPassed(SearchInterval, _searchedAt, now))
         {
             _searchedAt = now;
-            ChangesQuery query = new(default, ChangesPerRead) { ExcludesBusyKeys = true, OnlyNewestOfKeys = true, SinceMs = sinceMs };
-            return (await changes.ListAsync(query, call)).Changes;
+            return await ListKeysAsync(new ChangesQuery(default, ChangesPerRead) { ExcludesBusyKeys = true }, call);
         }
 
         _hasSkippedSearch = true;
-        IEnumerable<RecordedChange> known = last.Changes.Where(change => change.Origin?.TimeMs >= sinceMs).Concat(_others);
-        return [.. FirstOfEachKey(known.OrderByDescending(change => change.Place)).Where(change => !change.IsBusy).Take(ChangesPerRead)];
+        IEnumerable<RecordedChange> known = last.Changes.Concat(_others).OrderByDescending(change => change.Place);
+        return [.. Group(FirstOfEachKey(known).Where(change => !change.IsBusy)).Take(ChangesPerRead).SelectMany(row => row.Take(ChangesPerRead))];
     }
+
+    /// <summary>Reads the last change of enough keys for the rows. A bulk operation can have any size, so the rest of its revisions is skipped.</summary>
+    private async Task<List<RecordedChange>> ListKeysAsync(ChangesQuery query, CallContext call)
+    {
+        List<RecordedChange> found = [];
+        ChangesQuery? next = query with { OnlyNewestOfKeys = true };
+        for (int reads = 0; next is not null && reads < MaxRows && Group(found).Length < MaxRows; reads++)
+        {
+            ChangeListPage page = await changes.ListAsync(next, call);
+            found.AddRange(page.Changes);
+            next = page is { Next: { } place, Changes: [.., var oldest] }
+                ? next with { Before = place, ToRevision = RunMark.Of(oldest.Origin)?.Revision ?? 0 }
+                : null;
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns the changes of each row, in the order of their first ones.</summary>
+    private static RecordedChange[][] Group(IEnumerable<RecordedChange> listed) =>
+    [
+        .. listed.GroupBy(change => RunMark.Of(change.Origin) is { } run ? (run, change.Origin!.User) : (object)change.Place)
+            .Select(row => row.ToArray()),
+    ];
 
     private static RecordedChange[] FirstOfEachKey(IEnumerable<RecordedChange> listed) =>
         [.. listed.DistinctBy(change => KeyText.FormatShared(change.Key))];
 
-    private static RecentChange[] RowsOf(RecordedChange[] shown, IReadOnlyDictionary<ChangePlace, ChangeDetail> details)
+    private static RecentChange[] RowsOf(RecordedChange[][] shown, IReadOnlyDictionary<ChangePlace, ChangeDetail> details)
     {
-        string[] names = [.. shown.Select(change => EdgeSpaces.InName(KeyText.FormatShared(change.Key)))];
-        return [.. shown.Select((change, i) => new RecentChange(change, names[i], KeyParts.Of(names[i], names), Shorten(change)))];
+        string[] names = [.. shown.Select(row => EdgeSpaces.InName(KeyText.FormatShared(row[0].Key)))];
+        return [.. shown.Select((row, i) => new RecentChange(row[0], names[i], KeyParts.Of(names[i], names), Shorten(row[0])) { Run = RunOf(row) })];
+
+        static ChangeGroup? RunOf(RecordedChange[] row) =>
+            row is [var newest, _, ..] ? new ChangeGroup(newest.Place.Revision, newest.Origin, row, RunMark.Of(newest.Origin)) { IsCut = true } : null;
 
         ChangeDetail? Shorten(RecordedChange change) =>
             details.TryGetValue(change.Place, out ChangeDetail? detail) ? detail with { Brief = detail.Brief?.Shorten() } : null;
@@ -111,4 +131,8 @@ internal sealed record RecentList(IReadOnlyList<RecentChange> Rows, bool OmitsBu
 /// <summary>The last change of a key.</summary>
 /// <param name="Parts">The parts of a long name; empty for a name that fits every row.</param>
 /// <param name="Detail">What the row shows of the values; null if the old value is compacted or was not read.</param>
-internal sealed record RecentChange(RecordedChange Change, string Name, IReadOnlyList<KeyPart> Parts, ChangeDetail? Detail);
+internal sealed record RecentChange(RecordedChange Change, string Name, IReadOnlyList<KeyPart> Parts, ChangeDetail? Detail)
+{
+    /// <summary>The changes that were read of a bulk operation, for which the row then stands; null for the row of a key.</summary>
+    public ChangeGroup? Run { get; init; }
+}

@@ -214,6 +214,22 @@ public sealed class ChangesTests
         Assert.Contains("None of your roles lets you read keys.", page.Find(".notice").TextContent, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(50, "", "revision 3, 50 keys")]
+    [InlineData(51, "", "revision 3, at least 50 keys")]
+    [InlineData(60, "at=3.10", "revision 3, at least 10 keys")]
+    [InlineData(20, "at=4.0", "revision 3, 20 keys")]
+    [InlineData(20, "prefix=k", "revision 3, 20 keys")]
+    [InlineData(20, "contains=k1", "revision 3, at least 11 keys")]
+    [InlineData(20, "kind=put", "revision 3, at least 20 keys")]
+    public async Task A_transaction_is_counted_whole_or_says_at_least(int keys, string query, string place)
+    {
+        await using DashboardContext context = new();
+        context.Store.Put("old", "1");
+        context.Store.Write(revision => [.. Enumerable.Range(0, keys).SelectMany(i => context.Store.Put(Put($"k{i}", "v"), revision))]);
+        Assert.Equal(place, context.Open<ChangesPage>("/ui/changes?" + query).WaitForElement(".change__place").TextContent);
+    }
+
     private static Shared.Protos.PutRequest Put(string key, string value) =>
         new() { Key = Google.Protobuf.ByteString.CopyFromUtf8(key), Value = Google.Protobuf.ByteString.CopyFromUtf8(value) };
 }

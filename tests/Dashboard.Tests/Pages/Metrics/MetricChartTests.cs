@@ -81,4 +81,17 @@ public sealed class MetricChartTests
     [InlineData("7m", null, null, "ui/metrics?span=7m")]
     [InlineData("99d", null, null, "ui/metrics")]
     public void The_address_holds_the_state(string? span, string? member, string? view, string link) => Assert.Equal(link, MetricsAddress.Parse(span, member, view).Link);
+
+    [Theory]
+    [InlineData("puts", "50/s (at most 150/s)")]
+    [InlineData("failed", "150")]
+    [InlineData("pending", "150")]
+    [InlineData("watchers", "0 (at most 150)")]
+    public void A_row_of_the_table_keeps_the_peak_between_two_rows(string metric, string text)
+    {
+        MetricSeries series = new("n1", 0, [900, 0, 150, double.NaN, 0, 900]);
+        MetricChart chart = new(Metric.All.Single(other => other.Id == metric), [series]);
+        Assert.Equal(text, chart.TextOfRow(series, last: 4, points: 4));
+        Assert.Equal("–", chart.TextOfRow(series, last: 3, points: 1));
+    }
 }

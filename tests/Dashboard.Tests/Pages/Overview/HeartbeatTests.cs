@@ -54,19 +54,44 @@ public sealed class HeartbeatTests : IAsyncDisposable
         Assert.Equal("slow old", await ReadAsync());
     }
 
-    [Theory]
-    [InlineData(10, "config b11 b10 b9 b8 b7 +")]
-    [InlineData(11, "b11 b10 b9 b8 b7 b6 +")]
-    public async Task Other_keys_of_the_last_ten_minutes_come_first(int minutes, string rows)
+    [Fact]
+    public async Task A_change_of_configuration_comes_first_after_an_hour_of_heartbeats()
     {
         _context.Store.Put("config", "v");
-        for (int i = 0; i < minutes; i++)
+        for (int minute = 0; minute < 61; minute++)
         {
             Beat(12);
+            _time.Step(TimeSpan.FromMinutes(1));
+            Assert.Equal("config b11 b10 b9 b8 b7 +", await ReadAsync());
+            Assert.Equal("last others", _changes.TakeReads());
         }
 
-        Assert.Equal(rows, await ReadAsync());
-        Assert.Equal("last others", _changes.TakeReads());
+        Assert.Equal("config", _context.Open<OverviewPage>("/ui").WaitForElement(".recent__key").TextContent);
+    }
+
+    [Theory]
+    [InlineData(2, 0, "Replace: at least 2 keys in app/")]
+    [InlineData(500, 0, "Replace: at least 12 keys in app/")]
+    [InlineData(500, 1, "Replace: at least 12 keys in app/")]
+    [InlineData(1, 0, "app/0")]
+    public void A_bulk_operation_is_one_row_with_its_note(int keys, int busyKeys, string row)
+    {
+        _context.Store.Put("config", "v");
+        string client = RunMark.Create(RunKind.Replace, _context.Store.Revision).Word;
+        foreach (string[] step in Enumerable.Range(0, keys).Select(i => $"app/{i}").Chunk(100))
+        {
+            _context.Store.Write(revision => [.. PutsOf(step, revision)]);
+            (_context.Store.Clients[_context.Store.Revision], _context.Store.Notes[_context.Store.Revision]) = (client, "OPS-7");
+        }
+
+        if (busyKeys > 0)
+        {
+            Beat(busyKeys);
+        }
+
+        IRenderedComponent<RecentChanges> card = _context.Render<RecentChanges>();
+        Assert.Equal([row, "config", .. BusyKeys(busyKeys)], card.WaitForElements(".recent__key").Select(key => key.TextContent));
+        Assert.Equal(keys > 1, card.Find(".recent__what").TextContent.Contains("OPS-7", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -149,6 +174,16 @@ public sealed class HeartbeatTests : IAsyncDisposable
         Beat(1);
         IRenderedComponent<ChangesPage> page = _context.Open<ChangesPage>("/ui/changes?busy=hide");
         Assert.Equal("ui/changes", page.WaitForElement(".empty a").GetAttribute("href"));
+    }
+
+    [Theory]
+    [InlineData("&busy=hide", "No changed key other than a busy one has")]
+    [InlineData("x", "No changed key has")]
+    public void An_empty_search_does_not_deny_the_busy_keys(string query, string sentence)
+    {
+        Beat(1);
+        string text = _context.Open<ChangesPage>("/ui/changes?contains=b0" + query).WaitForElement(".empty").TextContent;
+        Assert.Contains(sentence, text, StringComparison.Ordinal);
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
