@@ -13,6 +13,9 @@
   // Names of drafts that were saved or discarded. Their fields are removed later, and must not store the draft again.
   const done = new Set();
 
+  // The drafts that another member has got. It may save or discard them, so they must not return here.
+  let sent = [];
+
   // The login escapes backslashes.
   const addressOf = (text) => text.replaceAll("\\", "%5C");
   const address = () => addressOf(location.pathname + location.search);
@@ -96,7 +99,7 @@
     // Stores the drafts before the page loads again from the same node.
     keep() {
       try {
-        const now = all();
+        const now = all().filter((item) => !sent.some((other) => other.name === item.name && other.text === item.text));
         if (now.length > 0) {
           sessionStorage.setItem(storageKey, JSON.stringify({ address: address(), user, drafts: now }));
         }
@@ -109,7 +112,8 @@
     // Continues this page on another member. The drafts and the ticket go there in the body of a form, because addresses are stored in logs and in the history.
     // Returns false when the drafts are too long.
     moveTo(origin, name, ticket) {
-      const page = JSON.stringify({ from: name, theme: webetcdTheme.current(), user, drafts: all() });
+      const moving = all();
+      const page = JSON.stringify({ from: name, theme: webetcdTheme.current(), user, drafts: moving });
       if (page.length > longest) {
         return false;
       }
@@ -130,6 +134,7 @@
         form.append(input);
       }
       document.body.append(form);
+      sent = moving;
       form.submit();
       return true;
     },

@@ -8,12 +8,23 @@
   let ticket = "";
 
   const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-  const show = (words) => {
+  const show = (words, members = []) => {
+    showLinks(members);
     const sentence = words.replace(/^this node/, "This node");
     if (text.textContent !== sentence) {
       text.textContent = sentence;
     }
     banner.hidden = false;
+  };
+  // A draft cannot move along, so its page stays open.
+  const showLinks = (members) => {
+    const links = document.getElementById("connection-links");
+    if (links.textContent !== members.map((member) => member.name).join("")) {
+      links.replaceChildren(...members.map((member) => Object.assign(
+        document.createElement("a"),
+        { className: "button button--small", textContent: member.name, href: member.origin + webetcdDrafts.pathHere() },
+        webetcdDrafts.any() ? { target: "_blank" } : {})));
+    }
   };
   const isLive = () => "live" in document.documentElement.dataset;
   const reload = () => {
@@ -205,6 +216,10 @@
       }
       if (!navigator.onLine) {
         show("This browser is offline. What you see may be out of date. The page continues when the network is back.");
+      } else if (webetcdLaterMembers.list().length > 0) {
+        const advice = webetcdDrafts.any() ? "Copy your draft, and open one of them:" : "Open one of them:";
+        show(`${here} does not answer. What you see may be out of date. This page cannot move to members that started after it was loaded. ${advice}`,
+          webetcdLaterMembers.list());
       } else if (Date.now() - loss > 10000) {
         show(outOfReach(Math.round((Date.now() - loss) / 1000)));
       }
@@ -260,8 +275,21 @@
       + "The node or the network may be slow, or a proxy may hold the connection back."),
     slowStartMs);
 
+  // Any status counts: a page whose connection is refused would only be refused again after a reload.
+  const answers = () => fetch("livez", { cache: "no-store", signal: AbortSignal.timeout(4000) }).then(() => true, () => false);
+
+  // Blazor reports no loss of a connection that it has not opened yet.
+  async function recoverIfSilent() {
+    if (!isLive() && lostAt === 0 && !await answers() && !isLive()) {
+      recover();
+    }
+  }
+
+  const startCheck = setInterval(recoverIfSilent, slowStartMs);
+
   async function explainRefusal() {
     clearTimeout(slowStart);
+    recoverIfSilent();
     const cause = await causeOfRefusal();
     // Blazor shows its general error for some of these causes.
     document.getElementById("blazor-error-ui").style.display = "";
@@ -349,10 +377,12 @@
         setTimeout(() => location.assign(member.origin + webetcdDrafts.pathHere()));
       }
     },
+    answers,
     keepTicket: (value) => { ticket = value; },
     // Called when the page has its live connection. Before that, it is only prerendered.
     live() {
       document.documentElement.dataset.live = "yes";
+      clearInterval(startCheck);
       if (lostAt === 0) {
         banner.hidden = true;
       }

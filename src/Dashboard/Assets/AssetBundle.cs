@@ -22,7 +22,8 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     [
         "js/double-click.js", "js/keyboard.js", "js/messages.js", "js/actions.js", "js/awaited-secret.js", "js/forms.js", "js/results.js", "js/paste.js",
         "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/waiting.js", "js/stray-typing.js", "js/rows.js", "js/keys.js",
-        "js/row-focus.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js", "js/start.js",
+        "js/row-focus.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js",
+        "js/later-members.js", "js/start.js",
     ]);
 
     /// <summary>Scripts for pages that show a value.</summary>
@@ -37,7 +38,10 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     /// <summary>Scripts for the pages of the login.</summary>
     public static readonly AssetBundle SignIn = new("js/login.js", ["js/session.js", "js/sign-in.js"]);
 
-    public static readonly IReadOnlyList<AssetBundle> All = [Styles, Head, Scripts, Viewer, Editor, Drawing, SignIn];
+    /// <summary>Scripts for the page with which a member takes over a page of another member.</summary>
+    public static readonly AssetBundle Move = new("js/move.js", ["js/session.js", "js/moved.js"]);
+
+    public static readonly IReadOnlyList<AssetBundle> All = [Styles, Head, Scripts, Viewer, Editor, Drawing, SignIn, Move];
 
     /// <exception cref="InvalidOperationException">A part is missing.</exception>
     public Asset Join(IReadOnlyDictionary<string, byte[]> files)

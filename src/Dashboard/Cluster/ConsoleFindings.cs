@@ -31,6 +31,8 @@ internal static class ConsoleFindings
         string leader = NameOf(source.Members, source.LeaderId);
         return source switch
         {
+            _ when answering == 0 && source.Members.Any(static member => member.RefusesLogin) =>
+                (ClusterHealth.Unavailable, "Login refused", "The cluster refuses the console's login. You see the last known keys."),
             _ when answering == 0 => (ClusterHealth.Unavailable, "No answer", "No member answers. You see the last known keys."),
             { LeaderId: 0 } => (ClusterHealth.Unavailable, "No leader", $"{members}, but without a leader: writes wait."),
             { Alarms.Count: > 0 } => (ClusterHealth.Degraded, "Alarm", $"{members}. {leader} is leader. An alarm is active."),
@@ -112,7 +114,17 @@ internal static class ConsoleFindings
                 "To see these members too, add their addresses to the console's endpoints.");
         }
 
-        if (source.Members.Where(static member => member is { Status: null, IsSkipped: false }).ToArray() is { Length: > 0 } silent)
+        if (source.Members.FirstOrDefault(static member => member.RefusesLogin) is { } refusing)
+        {
+            yield return new Finding(
+                FindingLevel.Error,
+                FindingCodes.LoginRefused,
+                "The cluster refuses the console's login",
+                $"{refusing.Problem?.TrimEnd('.')}.",
+                "Give the console's user the root role again. If its password has changed, start the console again with the new one.");
+        }
+
+        if (source.Members.Where(static member => member is { Status: null, IsSkipped: false, RefusesLogin: false }).ToArray() is { Length: > 0 } silent)
         {
             yield return new Finding(
                 silent.Length == source.Members.Count ? FindingLevel.Error : FindingLevel.Warning,

@@ -38,6 +38,11 @@ internal static class LoginEndpoints
             : refusal == EtcdErrors.InvalidAuthToken ? "Your session has ended."
             : null;
         string? returnTo = ReturnAddress.Of(http.Request.Query["to"]);
+        if (!string.IsNullOrEmpty(user) && http.Request.Query.ContainsKey(ReturnAddress.NewLoginField))
+        {
+            (user, reason) = (null, $"This browser is signed in here as {user}. Signing in as another user ends that session.");
+        }
+
         await (user is null ? LoginPage.WriteFormAsync(http, returnTo, endReason: reason) : LoginPage.WriteSignedInAsync(http, user, returnTo));
     }
 

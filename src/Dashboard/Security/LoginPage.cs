@@ -23,7 +23,7 @@ internal static class LoginPage
         string notices = error is null ? "" : $"""<p class="notice notice--error sign-in__notice" role="alert">{HtmlEncode(error)}</p>""";
         if (endReason is not null)
         {
-            notices += $"""<p id="ended" class="notice notice--info sign-in__notice">{endReason}</p>""";
+            notices += $"""<p id="ended" class="notice notice--info sign-in__notice">{HtmlEncode(endReason)}</p>""";
         }
 
         if (ClusterSummary.Of(view) is { Health: ClusterHealth.Unavailable, Voters: > 0 } cluster)

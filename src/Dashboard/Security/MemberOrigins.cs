@@ -14,6 +14,12 @@ internal static class MemberOrigins
 
     public static IEnumerable<string> Of(IEnumerable<string> clientUrls) => clientUrls.Select(OriginOf).OfType<string>().Distinct(StringComparer.Ordinal);
 
+    /// <summary>The origins to which a page of the serving member can move.</summary>
+    public static IEnumerable<(string Origin, MemberView Member)> OfOthers(ClusterView view) => view.Members
+        .Where(member => member.MemberId != view.ServingMemberId)
+        .SelectMany(member => Of(member.ClientUrls).Select(origin => (origin, member)))
+        .Take(MaxCount);
+
     /// <summary>Whether a member advertises this origin. All names of the own machine count as the same host.</summary>
     public static bool IsMember(ClusterView view, string origin) => Uri.TryCreate(origin, UriKind.Absolute, out Uri? url)
         && view.Members.SelectMany(member => member.ClientUrls).Any(advertised => Uri.TryCreate(advertised, UriKind.Absolute, out Uri? member)

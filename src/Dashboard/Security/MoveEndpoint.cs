@@ -61,12 +61,14 @@ internal static class MoveEndpoint
 
         // A user of the cluster can get a ticket for a site of their own, to sign its visitors in as themselves. So only a member's origin, or one on the browser's
         // own machine, can sign in. The text of any other origin returns only for the user of the ticket.
+        bool mayBeOtherUser = http.RequestServices.GetRequiredService<ICallerService>().IsAuthenticationEnabled;
         if (hasTicket && pass!.Token is { } token && (isMember || MemberOrigins.IsLoopback(sender)) && await PageSession.NameAsync(http, token) is not null)
         {
             await PageSession.BeginAsync(http, token);
+            mayBeOtherUser = false;
         }
 
-        await WriteAsync(http, form["page"].ToString(), hasTicket ? pass!.User : null, target);
+        await WriteAsync(http, form["page"].ToString(), hasTicket ? pass!.User : null, target, mayBeOtherUser ? ReturnAddress.NewLogin(target) : null);
     }
 
     /// <summary>
@@ -74,7 +76,8 @@ internal static class MoveEndpoint
     /// opens the target.
     /// </summary>
     /// <param name="user">The user of the ticket; null for the user whom the old page names.</param>
-    private static async Task WriteAsync(HttpContext http, string page, string? user, string target)
+    /// <param name="login">Opened in place of the target if the browser's cookie is another user's; null if it cannot be.</param>
+    private static async Task WriteAsync(HttpContext http, string page, string? user, string target, string? login)
     {
         AssetStore assets = http.RequestServices.GetRequiredService<AssetStore>();
         http.Response.ContentType = "text/html; charset=utf-8";
@@ -95,7 +98,9 @@ internal static class MoveEndpoint
 
         await http.Response.WriteAsync(
             $"""
-            " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" /><meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script><script src="{assets.Link("js/moved.js")}"></script></head>
+            " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" /><meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" />
+            <meta name="webetcd-login" content="{WebUtility.HtmlEncode(login)}" />
+            <script src="{assets.Link(AssetBundle.Head.Path)}"></script><script src="{assets.Link(AssetBundle.Move.Path)}"></script></head>
             <body></body>
             </html>
             """,

@@ -11,6 +11,8 @@ internal static class ReturnAddress
 {
     public const int MostCharacters = 4096;
 
+    public const string NewLoginField = "new";
+
     /// <summary>For pages that move to another member, whose address is not escaped a second time.</summary>
     public const int MostCharactersOfMove = 7500;
 
@@ -42,4 +44,7 @@ internal static class ReturnAddress
 
     /// <summary>The address of the login, which opens the given address afterwards.</summary>
     public static string Login(string? address) => PageLinks.With(PageLinks.Login, ("to", Of(address)));
+
+    /// <summary>Like <see cref="Login"/>, but the form is shown to a browser that is signed in too.</summary>
+    public static string NewLogin(string? address) => PageLinks.With(PageLinks.Login, ("to", Of(address)), (NewLoginField, "1"));
 }

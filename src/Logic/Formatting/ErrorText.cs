@@ -1,5 +1,4 @@
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Findings;
 
 namespace WebEtcd.Logic.Formatting;
 
@@ -31,7 +30,7 @@ internal static class ErrorText
         [EtcdErrors.NoLeader] = "The cluster has no leader at the moment. Try again in a few seconds.",
         [EtcdErrors.Stopped] = "This node is stopping. The page moves to another one.",
         [EtcdErrors.TooManyRequests] = "The cluster is overloaded. Try again in a few seconds.",
-        [EtcdErrors.NoSpace] = $"The database is full. Someone with the root role can free space on the Storage page. {SpaceAdvice.NoSpace}",
+        [EtcdErrors.NoSpace] = "The database has run out of space. The Storage page says what is still short, and root can end the alarm there.",
         [EtcdErrors.Compacted] = "This part of the history has been compacted.",
         [EtcdErrors.FutureRevision] = "This is a future revision: nothing has been written there yet.",
         [EtcdErrors.ContextDeadlineExceeded] = "The cluster did not answer in time. A change may still take effect: look at the result before you try again.",

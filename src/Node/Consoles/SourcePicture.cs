@@ -60,7 +60,7 @@ internal static partial class SourcePicture
         {
             var known = new SourceMemberStatus(
                 own.Version, own.RaftTerm, own.RaftAppliedIndex, own.Header.Revision, own.DbSize, own.DbSizeInUse, own.DbSizeQuota);
-            return member with { Status = known, Problem = null };
+            return member with { Status = known, Problem = null, RefusesLogin = false };
         }
 
         ProbeResult? result = results.FirstOrDefault(result => HasAddress(member, result.Address));
@@ -71,7 +71,7 @@ internal static partial class SourcePicture
             null when member.ClientUrls.Count == 0 => "it has not started yet",
             null => "no answer from its client URLs",
         };
-        return member with { Status = null, Problem = problem };
+        return member with { Status = null, Problem = problem, RefusesLogin = result is { RefusesLogin: true } };
     }
 
     private static IEnumerable<string> DescribeChanges(RunningSource last, RunningSource next)
@@ -91,7 +91,9 @@ internal static partial class SourcePicture
             }
             else if (before.Status is null != member.Status is null)
             {
-                yield return member.Status is null ? $"{member.Name} stopped answering" : $"{member.Name} answers";
+                yield return member.RefusesLogin ? $"{member.Name} refuses the login"
+                    : member.Status is null ? $"{member.Name} stopped answering"
+                    : $"{member.Name} answers";
             }
         }
 

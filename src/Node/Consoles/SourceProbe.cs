@@ -9,7 +9,11 @@ namespace WebEtcd.Node.Consoles;
 /// <param name="Status">Null if it has not answered.</param>
 /// <param name="Members">Null if the member has not listed them, as a learner never does.</param>
 /// <param name="Problem">Why it has not answered.</param>
-internal sealed record ProbeResult(Uri Address, StatusResponse? Status, IReadOnlyList<Member>? Members, string? Problem);
+internal sealed record ProbeResult(Uri Address, StatusResponse? Status, IReadOnlyList<Member>? Members, string? Problem)
+{
+    /// <summary>The member answers, but does not accept the console's user.</summary>
+    public bool RefusesLogin { get; init; }
+}
 
 /// <summary>Asks one address for the status of its member and for the list of members. Both calls need no quorum and write no log entry.</summary>
 internal sealed class SourceProbe(FollowOptions options) : IDisposable
@@ -42,7 +46,7 @@ internal sealed class SourceProbe(FollowOptions options) : IDisposable
         }
         catch (FollowSourceException error)
         {
-            _result = new ProbeResult(Address, null, null, error.Message);
+            _result = new ProbeResult(Address, null, null, error.Message) { RefusesLogin = error is SourceRefusalException { IsAccessDenied: true } };
         }
         catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
         {

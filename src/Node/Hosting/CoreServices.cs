@@ -51,7 +51,7 @@ internal sealed class CoreServices : IDisposable
         Authorizer = new Authorizer(
             machine.Auth,
             node.Tokens,
-            new LocalSessions(reads, time, TimeSpan.FromSeconds(security.AuthTokenTtlSeconds)),
+            new LocalSessions(reads.IsLeaderLost, time, security),
             new NamedTokens(machine, reads, time, security),
             new Logins(machine.Auth, reads, _passwords, new FailedLogins(time, NullLogger<FailedLogins>.Instance)),
             new SignOutList(time),

@@ -219,7 +219,7 @@ internal static partial class NodeServices
         services.AddSingleton<ITokenFormat>(p => options.AuthToken.SignMethod is null
             ? p.GetRequiredService<SimpleTokens>()
             : new JwtTokens(options.AuthToken, JwtKey.Load(options.AuthToken), p.GetRequiredService<TimeProvider>()));
-        services.AddSingleton(p => new LocalSessions(p.GetRequiredService<ReadIndexCoordinator>(), p.GetRequiredService<TimeProvider>(), TimeSpan.FromSeconds(options.AuthTokenTtlSeconds)));
+        services.AddSingleton(p => new LocalSessions(p.GetRequiredService<ReadIndexCoordinator>().IsLeaderLost, p.GetRequiredService<TimeProvider>(), options));
         services.AddSingleton<Authorizer>();
         services.AddSingleton<ICallerService>(p => p.GetRequiredService<Authorizer>());
         services.AddSingleton(p => new PasswordChecker(options.BcryptCost, p.GetRequiredService<TimeProvider>()));

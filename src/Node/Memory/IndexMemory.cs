@@ -130,8 +130,7 @@ internal sealed partial class IndexMemory(
                 FindingLevel.Warning,
                 FindingCodes.KeyMemoryNearlyFull,
                 "The memory for keys is nearly full",
-                $"Keys, versions and leases take {percent} % of the {limitBytes >> 20} MiB that a member has for them. "
-                    + $"{advice.Cause} At 100 %, writes are refused.",
+                $"{ShareOf(percent, limitBytes)} {advice.Cause} At 100 %, writes are refused.",
                 advice.Remedy)
             {
                 Names = advice == IndexAdvice.Leases ? NameLeaseHolder() : null,
@@ -141,23 +140,33 @@ internal sealed partial class IndexMemory(
 
     public Finding Explain(Finding finding)
     {
-        if (finding.Code != FindingCodes.NoSpace)
+        if (finding.Code != FindingCodes.NoSpace || finding.Shortage == SpaceShortage.Addresses)
         {
             return finding;
         }
 
         MemberHeap smallest = FindSmallest();
-        if (!IsFull)
+        long percent = PercentOf(smallest.IndexLimitBytes);
+        bool isFull = IsFull;
+        if (!isFull && (percent < WarningPercent || finding.Shortage != SpaceShortage.NoneSeen))
         {
             return finding;
         }
 
-        IndexAdvice advice = AlarmAdvice;
-        Finding explained = finding with { Cause = CauseOf(smallest, advice), NextStep = advice.AlarmRemedy };
+        IndexAdvice advice = isFull ? AlarmAdvice : IndexAdvice.For(stateMachine);
+        Finding explained = finding with
+        {
+            Title = SpaceAdvice.NoSpaceTitle,
+            Cause = isFull ? CauseOf(smallest, advice) : $"The memory is nearly full. {ShareOf(percent, smallest.IndexLimitBytes)} {advice.Cause}",
+            NextStep = advice.AlarmRemedy,
+        };
 
         // The busiest clients and folders are measured by their writes of keys, which say nothing about leases.
         return advice == IndexAdvice.Leases ? explained with { Blames = Blame.None, Names = NameLeaseHolder() } : explained;
     }
+
+    private static string ShareOf(long percent, long limitBytes) =>
+        $"Keys, versions and leases take {percent} % of the {limitBytes >> 20} MiB that a member has for them.";
 
     private static string CauseOf(MemberHeap smallest, IndexAdvice advice) =>
         $"The memory is full: keys, versions and leases take all {smallest.IndexLimitBytes >> 20} MiB that {smallest.Name} has for them. "

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using WebEtcd.Node.Consensus;
+using WebEtcd.Node.Options;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine.Auth;
 
@@ -10,9 +10,9 @@ namespace WebEtcd.Node.Security;
 /// <summary>
 /// Dashboard sessions of users who signed in while there was no quorum, when no authentication can be written to the log. The sessions exist only on this
 /// member. A session ends when this member applies a change of the user's password; this may be late, because a member without a quorum does not get new
-/// entries. Thread-safe.
+/// entries. With JWT, it ends one ttl after this member first has a leader again, however it is used. Thread-safe.
 /// </summary>
-internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider time, TimeSpan timeToLive)
+internal sealed class LocalSessions(Func<bool> isLeaderLost, TimeProvider time, SecurityOptions options)
 {
     public const int MaxSessions = 1000;
     private const int SecretBytes = 24;
@@ -20,9 +20,11 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
     /// <summary>Prefix of the tokens of these sessions. Tokens of <see cref="ITokenFormat"/> never begin with it.</summary>
     private const string Prefix = "local.";
 
+    private static readonly TimeSpan LeaderCheckInterval = TimeSpan.FromMilliseconds(250);
+
     private readonly ConcurrentDictionary<string, Session> _sessions = new(StringComparer.Ordinal);
 
-    public bool HasLeader => !reads.IsLeaderLost();
+    public bool HasLeader => !isLeaderLost();
 
     public static bool IsLocal(string token) => token.StartsWith(Prefix, StringComparison.Ordinal);
 
@@ -35,7 +37,13 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
         }
 
         string token = Prefix + Convert.ToHexString(RandomNumberGenerator.GetBytes(SecretBytes));
-        _sessions[FingerprintOf(token)] = new Session(user.Name.ToStringUtf8(), user.Password.ToStringUtf8()) { UsedAt = time.GetTimestamp() };
+        var begun = new Session(user.Name.ToStringUtf8(), user.Password.ToStringUtf8()) { UsedAt = time.GetTimestamp() };
+        _sessions[FingerprintOf(token)] = begun;
+        if (options.AuthToken.SignMethod is not null)
+        {
+            _ = AwaitLeaderAsync(begun);
+        }
+
         return token;
     }
 
@@ -64,13 +72,38 @@ internal sealed class LocalSessions(ReadIndexCoordinator reads, TimeProvider tim
             ? session
             : null;
 
-    private bool IsExpired(Session session) => time.GetElapsedTime(session.UsedAt) > timeToLive;
+    // A session may be unused when the leader returns, so its next use would start the ttl too late.
+    private async Task AwaitLeaderAsync(Session session)
+    {
+        for (; !IsExpired(session); await Task.Delay(LeaderCheckInterval, time))
+        {
+            if (HasLeader)
+            {
+                session.LeaderSeenAt = time.GetTimestamp();
+                return;
+            }
+        }
+    }
+
+    private bool IsExpired(Session session) => session.LeaderSeenAt is not Session.Never and var seenAt
+        ? time.GetElapsedTime(seenAt) > options.AuthToken.TimeToLive
+        : time.GetElapsedTime(session.UsedAt) > TimeSpan.FromSeconds(options.AuthTokenTtlSeconds);
 
     private static string FingerprintOf(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 
     private sealed record Session(string User, string PasswordHash)
     {
+        public const long Never = long.MinValue;
+
         private long _usedAt;
+        private long _leaderSeenAt = Never;
+
+        /// <summary>When the ttl of a JWT began. It stays <see cref="Never"/> with simple tokens.</summary>
+        public long LeaderSeenAt
+        {
+            get => Volatile.Read(ref _leaderSeenAt);
+            set => Volatile.Write(ref _leaderSeenAt, value);
+        }
 
         public long UsedAt
         {

@@ -74,6 +74,9 @@ public sealed record Finding(FindingLevel Level, FindingCode Code, string Title,
     /// <summary>The load that may cause the problem. <see cref="IFindingSource.Explain"/> then sets <see cref="Names"/>.</summary>
     public Blame Blames { get; init; }
 
+    /// <summary>For the NOSPACE alarm, what the members report as short. <see cref="IFindingSource.Explain"/> adds the memory.</summary>
+    public SpaceShortage Shortage { get; init; }
+
     /// <summary>Sentences that name the keys and clients behind the problem; null for none. Only for callers with the role root.</summary>
     public string? Names { get; init; }
 

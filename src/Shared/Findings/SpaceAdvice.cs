@@ -3,6 +3,8 @@ namespace WebEtcd.Shared.Findings;
 /// <summary>The steps that end a NOSPACE alarm. Errors, findings and log messages all take them from here.</summary>
 public static class SpaceAdvice
 {
+    public const string NoSpaceTitle = "No space: writes are refused";
+
     public const string FreeSpace = "Delete keys you do not need, compact and defragment";
 
     public const string Disarm = "Then run etcdctl alarm disarm.";

@@ -6,6 +6,9 @@ namespace WebEtcd.Shared.Findings;
 /// <summary>Reports alarms, and warns before they occur: stores near their quota or the end of their addresses, and nearly full disks.</summary>
 internal static class StorageChecks
 {
+    public const string RestoreAllMembers =
+        "Stop the clients, save a backup with 'etcdctl snapshot save', and restore all members from it with 'webetcd snapshot restore'.";
+
     private const double NearlyFullShare = 0.8;
     private const long MinFreeDiskBytes = 1L << 30;
 
@@ -20,7 +23,7 @@ internal static class StorageChecks
         foreach (IGrouping<string, AlarmView> alarm in ofMembers.GroupBy(alarm => alarm.Type.ToUpperInvariant()))
         {
             string names = ClusterFindings.NamesOf(view.Members.Where(member => alarm.Any(raised => raised.MemberId == member.MemberId)));
-            Finding finding = OfAlarm(alarm.Key, names.Length > 0 ? names : "a removed member");
+            Finding finding = OfAlarm(view, alarm.Key, names.Length > 0 ? names : "a removed member");
 
             // The ID 0 stands for the whole cluster.
             yield return alarm.Key switch
@@ -37,10 +40,10 @@ internal static class StorageChecks
             };
         }
 
-        bool isFull = view.Alarms.Any(alarm => alarm.Type.Equals("NOSPACE", StringComparison.OrdinalIgnoreCase));
+        bool isFull = view.Alarms.Any(IsNoSpace);
         foreach (MemberView member in view.Members.Where(member => member.Reachable))
         {
-            if (!isFull && member.Store.QuotaBytes > 0 && member.Store.SizeInUseBytes >= member.Store.QuotaBytes * NearlyFullShare)
+            if (!isFull && IsNearQuota(member))
             {
                 yield return NearlyFullStore(member);
             }
@@ -50,24 +53,23 @@ internal static class StorageChecks
                 yield return NearlyFullDisk(member);
             }
 
-            if (member.Storage.StoreWrittenBytes >= StorageView.MaxWrittenBytes / 2)
+            if (IsShortOfAddresses(member))
             {
                 yield return AddressesRunOut(member);
             }
         }
     }
 
-    private static Finding OfAlarm(string type, string members) => type switch
+    public static bool IsNoSpace(AlarmView alarm) => alarm.Type.Equals("NOSPACE", StringComparison.OrdinalIgnoreCase);
+
+    public static bool IsNearQuota(MemberView member) =>
+        member.Store.QuotaBytes > 0 && member.Store.SizeInUseBytes >= member.Store.QuotaBytes * NearlyFullShare;
+
+    public static bool IsShortOfAddresses(MemberView member) => member.Storage.StoreWrittenBytes >= StorageView.MaxWrittenBytes / 2;
+
+    private static Finding OfAlarm(ClusterView view, string type, string members) => type switch
     {
-        "NOSPACE" => new Finding(
-            FindingLevel.Error,
-            FindingCodes.NoSpace,
-            "No space: writes are refused",
-            $"The store of {members} has reached its quota, or its disk, memory or address range was full. Reads and deletes still work.",
-            SpaceAdvice.NoSpace)
-        {
-            Blames = Blame.Growth,
-        },
+        "NOSPACE" => NoSpaceFinding.Of(view, members),
         "CORRUPT" => new Finding(
             FindingLevel.Error,
             FindingCodes.StoresDiffer,
@@ -99,7 +101,7 @@ internal static class StorageChecks
             string.Create(CultureInfo.InvariantCulture, $"It has written {written >> 40} TiB in its life. "
                 + $"From {StorageView.RefusedFromWrittenBytes >> 40} TiB on, writes are refused. "
                 + $"Deleting keys, defragmenting and replacing the member do not lower that figure."),
-            "Stop the clients, save a backup with 'etcdctl snapshot save', and restore all members from it with 'webetcd snapshot restore'.")
+            RestoreAllMembers)
         {
             Subject = member.NameOrId(),
         };

@@ -416,6 +416,10 @@ public sealed record StorageView
     [FieldNumber(44)]
     public long StoreWrittenBytes { get; init; }
 
+    /// <summary>True while the member refuses writes that add data, because its disk is full.</summary>
+    [FieldNumber(45)]
+    public bool IsDiskFull { get; init; }
+
     /// <summary>Null if the member's release does not report it.</summary>
     [FieldNumber(50)]
     public WalView? Wal { get; init; }

@@ -77,7 +77,8 @@ public sealed record ContinuousBackupState(string Place, bool IsStandby)
         { IsMemberBehind: true } => "This member may lack changes, and does not know what a disaster would lose.",
         { IsStandby: true } => string.Create(
             CultureInfo.InvariantCulture,
-            $"{WriterName} saves the changes. At this member's last check, a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
+            $"{WriterName} saves the changes. At this member's last check, {Units.AgeInSentence(UnseenTime)} ago, "
+                + $"a disaster would have lost {Math.Ceiling(UnsavedTime.TotalSeconds)} s of them."),
         { UnsavedTime.Ticks: 0, Problem: not null } => "All changes were saved, but the backup location cannot be checked now.",
         { UnsavedTime.Ticks: 0, UncheckedFiles: > 0 } => "All changes are saved, but not all of their files have been checked yet.",
         { UnsavedTime.Ticks: 0, IsWithoutLeader: true } => "This member's changes are saved. It has no leader, so others may have later ones.",

@@ -74,6 +74,9 @@ public sealed record SourceMemberView(ulong Id, string Name, bool IsLearner, IRe
     /// <summary>Whether the console does not ask the member, because its client URLs may lead to another program from this machine.</summary>
     public bool IsSkipped { get; init; }
 
+    /// <summary>Whether the member has no status because it does not accept the console's user.</summary>
+    public bool RefusesLogin { get; init; }
+
     /// <summary>Why the member does not answer.</summary>
     public string? Problem { get; init; }
 }

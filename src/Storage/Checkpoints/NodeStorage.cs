@@ -417,6 +417,7 @@ public sealed partial class NodeStorage : IDisposable
             DataDirectory = _options.DataDirectory,
             DiskFreeBytes = _options.InlineBackgroundWork ? ReadFreeBytes() : _freeBytes.Value,
             StoreWrittenBytes = StoreWrittenBytes,
+            IsDiskFull = IsDiskFull,
             LongestWait = longestWait,
             AwaitedPath = awaitedPath,
         };

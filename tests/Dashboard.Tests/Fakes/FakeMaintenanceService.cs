@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -33,7 +34,18 @@ internal sealed class FakeMaintenanceService(FakeObserver observer) : IMaintenan
 
     public ValueTask<StatusResponse> StatusAsync(StatusRequest request, CallContext context) => throw new NotSupportedException();
 
-    public ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, CallContext context) => throw new NotSupportedException();
+    /// <summary>Lists the alarms of the view, or ends one.</summary>
+    public ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, CallContext context)
+    {
+        AlarmMember MessageOf(AlarmView alarm) => new() { MemberID = alarm.MemberId, Alarm = Enum.Parse<AlarmType>(alarm.Type, ignoreCase: true) };
+        if (request.Action == AlarmRequest.Types.AlarmAction.Deactivate)
+        {
+            AlarmMember ended = new() { MemberID = request.MemberID, Alarm = request.Alarm };
+            observer.Publish(observer.Current with { Alarms = [.. observer.Current.Alarms.Where(alarm => !MessageOf(alarm).Equals(ended))] });
+        }
+
+        return ValueTask.FromResult(new AlarmResponse { Alarms = { observer.Current.Alarms.Select(MessageOf) } });
+    }
 
     public ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context) =>
         Failure is null ? ValueTask.FromResult(new DefragmentResponse()) : throw new EtcdException(Failure);

@@ -87,6 +87,9 @@ public sealed class ConsoleFrameTests
             Describe(Source with { Alarms = [new SourceAlarm(Fence.MemberId, "CORRUPT")] }));
         Assert.Equal("No answer: No answer from n1", Describe(Source with { LeaderId = 0, Members = [member with { Status = null }] }));
         Assert.Equal(
+            "Login refused: The cluster refuses the console's login",
+            Describe(Source with { LeaderId = 0, Members = [member with { Status = null, RefusesLogin = true }] }));
+        Assert.Equal(
             "Healthy: The database of n1 is nearly full",
             Describe(Source with { Members = [member with { Status = Answer with { QuotaBytes = 100 } }] }));
     }

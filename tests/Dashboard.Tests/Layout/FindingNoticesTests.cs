@@ -97,6 +97,16 @@ public sealed class FindingNoticesTests : IAsyncDisposable
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
+    public void The_alarm_that_Storage_shows_gets_no_notice_there()
+    {
+        IRenderedComponent<FindingNotices> notices = _context.Open<FindingNotices>("/ui/storage");
+        _context.Observer.Publish(_context.Observer.Current with { Alarms = [new AlarmView(1, "NOSPACE")] });
+        Lose(2);
+        Wait(notices, () => Assert.Equal(["infra1 cannot be reached"], Titles(notices)));
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void An_experiment_gets_no_notice_unless_its_finding_outlasts_it()
     {
         FakePlayground playground = new();

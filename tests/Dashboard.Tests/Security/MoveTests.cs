@@ -102,6 +102,32 @@ public sealed class MoveTests
         Assert.Equal(ended, host.Callers.SignedOut.SingleOrDefault());
     }
 
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData(true, "", "ui/login?to=/ui/keys%3Fprefix%3D/app/&amp;new=1")]
+    [InlineData(true, "ticket-1", "")]
+    [InlineData(false, "", "")]
+    public async Task Only_a_move_that_could_end_at_another_user_names_a_login(bool hasAuthentication, string ticket, string login)
+    {
+        await using PageHost host = await StartAsync();
+        host.Callers.IsAuthenticationEnabled = hasAuthentication;
+        using HttpResponseMessage answer = await MoveAsync(host, Old, ticket, Target);
+        string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Contains($"name=\"webetcd-login\" content=\"{login}\"", content, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task That_login_has_its_form_although_the_browser_is_signed_in()
+    {
+        await using PageHost host = await StartAsync();
+        host.Callers.Names["token-0"] = "<b>";
+        host.Client.DefaultRequestHeaders.Add("Cookie", "webetcd-session-cdf818194e3a8c32=token-0");
+        string content = await host.Client.GetStringAsync(new Uri("/ui/login?new=1", UriKind.Relative), TestContext.Current.CancellationToken);
+        Assert.Contains("name=\"password\"", content, StringComparison.Ordinal);
+        Assert.Contains("signed in here as &lt;b&gt;.", content, StringComparison.Ordinal);
+    }
+
     private static async Task<PageHost> StartAsync()
     {
         PageHost host = await PageHost.StartAsync();

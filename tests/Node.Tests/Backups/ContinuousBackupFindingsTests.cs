@@ -35,4 +35,13 @@ public sealed class ContinuousBackupFindingsTests
         Assert.EndsWith("does not know what a disaster would lose.", finding.Cause, StringComparison.Ordinal);
         Assert.StartsWith("This member has no leader, so resolve that first.", finding.NextStep, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_member_that_does_not_save_the_changes_names_the_age_of_its_check_and_blames_no_location()
+    {
+        ContinuousBackupState state = new("/backups", IsStandby: true) { UnsavedTime = TimeSpan.FromSeconds(30), UnseenTime = TimeSpan.FromSeconds(42) };
+        Finding finding = Assert.Single(ContinuousBackupFindings.Of(state, DateTimeOffset.UnixEpoch, TimeSpan.MaxValue));
+        Assert.Contains("last check, 42 s ago, a disaster would have lost 30 s", finding.Cause, StringComparison.Ordinal);
+        Assert.DoesNotContain("slowly", finding.Cause, StringComparison.Ordinal);
+    }
 }

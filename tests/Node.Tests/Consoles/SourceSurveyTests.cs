@@ -29,6 +29,16 @@ public sealed class SourceSurveyTests
         Assert.Equal(["n2 is leader in term 3", "n3 stopped answering", "The alarm NOSPACE was raised"], next.Events.Select(item => item.Text));
     }
 
+    [Fact]
+    public void A_refused_login_is_not_silence_and_ends_with_the_next_answer()
+    {
+        RunningSource first = Update(Unknown, Answer(1, leader: 1, term: 2));
+        RunningSource refused = Update(first, new ProbeResult(new Uri("http://n1:1"), null, null, "denied") { RefusesLogin = true });
+        Assert.Equal([true, false, false], refused.Members.Select(member => member.RefusesLogin));
+        Assert.Contains("n1 refuses the login", refused.Events.Select(item => item.Text));
+        Assert.False(Update(refused, Answer(1, leader: 1, term: 2)).Members[0].RefusesLogin);
+    }
+
     [Theory]
     [InlineData(true, "is a learner")]
     [InlineData(false, "gRPC proxy")]

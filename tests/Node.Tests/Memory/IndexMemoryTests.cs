@@ -72,6 +72,8 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         Assert.StartsWith("The memory is full", Findings.Explain(alarm).Cause, StringComparison.Ordinal);
         Assert.StartsWith(remedy, Findings.Explain(alarm).NextStep, StringComparison.Ordinal);
         Assert.Equal(BusiestFolder, Findings.Explain(alarm with { Names = BusiestFolder }).Names);
+        Assert.StartsWith("The memory is full", Findings.Explain(alarm with { Shortage = SpaceShortage.QuotaOrDisk }).Cause, StringComparison.Ordinal);
+        Assert.Equal(alarm.Cause, Findings.Explain(alarm with { Shortage = SpaceShortage.Addresses }).Cause);
 
         foreach (string prefix in from folder in "123456789" from digit in "0123456789" select $"{folder}/{digit}")
         {
@@ -181,6 +183,10 @@ public sealed class IndexMemoryTests : IAsyncLifetime
         await PutKeysAsync(0);
         await Task.WhenAll(Enumerable.Range(0, 140).Select(_ => GrantAsync()));
         Assert.Equal(IndexAdvice.Leases.Remedy, Findings.FindProblems().Single(IsMemoryWarning).NextStep);
+        var room = new Finding(FindingLevel.Error, FindingCodes.NoSpace, "There is room", "", "");
+        Assert.Equal(SpaceAdvice.NoSpaceTitle, Findings.Explain(room).Title);
+        Assert.StartsWith("The memory is nearly full.", Findings.Explain(room).Cause, StringComparison.Ordinal);
+        Assert.Empty(Findings.Explain(room with { Shortage = SpaceShortage.QuotaOrDisk }).Cause);
 
         await Task.WhenAll(Enumerable.Range(0, 60).Select(_ => GrantAsync()));
         var alarm = new Finding(FindingLevel.Error, FindingCodes.NoSpace, "No space", "", "") { Blames = Blame.Growth };

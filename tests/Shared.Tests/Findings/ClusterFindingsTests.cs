@@ -92,7 +92,7 @@ public sealed class ClusterFindingsTests
     {
         ClusterView view = Lose(Views.Cluster(3), 3) with { Alarms = [new AlarmView(1, "NOSPACE"), new AlarmView(2, "NOSPACE")] };
         Assert.Equal(["No space: writes are refused", "infra2 cannot be reached"], ClusterFindings.Of(view).Select(finding => finding.Title));
-        Assert.StartsWith("The store of infra0, infra1 has reached its quota", ClusterFindings.Of(view)[0].Cause, StringComparison.Ordinal);
+        Assert.StartsWith("The alarm was raised by infra0, infra1.", ClusterFindings.Of(view)[0].Cause, StringComparison.Ordinal);
     }
 
     [Fact]

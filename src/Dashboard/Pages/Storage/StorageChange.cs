@@ -15,6 +15,20 @@ internal sealed class StorageChange(IKeyValueService keys, IMaintenanceService m
     public async Task DefragmentAsync(CallContext call) =>
         await maintenance.DefragmentAsync(new DefragmentRequest(), call);
 
+    /// <summary>Ends the NOSPACE alarms of all members, and no others: the fence of a takeover is an alarm too. Returns whether there was one.</summary>
+    public async Task<bool> EndNoSpaceAsync(CallContext call)
+    {
+        AlarmResponse active = await maintenance.AlarmAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Get }, call);
+        AlarmMember[] alarms = [.. active.Alarms.Where(alarm => alarm.Alarm == AlarmType.Nospace)];
+        foreach (AlarmMember alarm in alarms)
+        {
+            await maintenance.AlarmAsync(
+                new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm }, call);
+        }
+
+        return alarms.Length > 0;
+    }
+
     public async Task HashAsync(long revision, CallContext call)
     {
         Hash = null;

@@ -213,7 +213,9 @@ internal sealed partial class ContinuousBackup(
     private bool HasBaseVanished()
     {
         bool? exists = _state.Listing?.NeededFiles is [{ } lastBase, ..] ? surveyor.HasBase(lastBase) : null;
-        if (exists == true)
+
+        // A member that does not write knows only what its last listing has shown.
+        if (exists == true && _state.Role == ChainRole.Writing)
         {
             Volatile.Write(ref _placeSeenMs, clock.NowMs);
         }

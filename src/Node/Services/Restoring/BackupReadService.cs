@@ -61,8 +61,10 @@ internal sealed class BackupReadService(
         BackupList list = await ListAsync(context);
         if (!list.Backups.Any(backup => backup.Name == query.Name))
         {
-            string cause = _place is null ? "This member has no --backup-dir" : $"{list.Place} has no backup “{query.Name}”";
-            throw new EtcdException(StatusCode.NotFound, $"{cause}. Ask the member that took the backup, or upload the file.");
+            throw new EtcdException(StatusCode.NotFound, _place is null
+                ? "This member has no --backup-dir. Ask the member that took the backup, or upload the file."
+                : $"{list.Place} has no backup “{query.Name}”. It may have been pruned, or saved in another location. "
+                    + "Choose another backup, or upload the file.");
         }
 
         return await ReadAsync(query, context, async () =>

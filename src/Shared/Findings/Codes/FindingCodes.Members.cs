@@ -105,6 +105,10 @@ public static partial class FindingCodes
         "member-not-asked", FindingTopic.Members, FindingScope.AllMembers,
         "`webetcd console` does not query some members, because their addresses are not among its endpoints.");
 
+    public static FindingCode LoginRefused { get; } = new(
+        "login-refused", FindingTopic.Members, FindingScope.AllMembers,
+        "Members answer `webetcd console`, but do not accept its user.");
+
     /// <summary>Whether the code with this name says that there is no quorum or no leader.</summary>
     public static bool MeansNoLeader(string name) => name == NoQuorum.Name || name == NoLeader.Name;
 }

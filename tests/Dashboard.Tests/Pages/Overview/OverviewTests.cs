@@ -205,7 +205,7 @@ public sealed class OverviewTests
         await using DashboardContext context = new();
         context.Observer.Publish(context.Observer.Current with { Alarms = [new AlarmView(1, "NOSPACE")] });
         IRenderedComponent<OverviewPage> page = context.Open<OverviewPage>("/ui");
-        Assert.Contains("compact and defragment", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("end the alarm on the Storage page", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

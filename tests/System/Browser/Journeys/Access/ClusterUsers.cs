@@ -43,6 +43,14 @@ internal static class ClusterUsers
         }
     }
 
+    /// <summary>Changes users or roles as root.</summary>
+    public static async Task ChangeAsync(ClusterMember member, string path, object request)
+    {
+        using HttpClient http = ClientOf(member, await LogInAsync(member));
+        using HttpResponseMessage answer = await http.PostAsJsonAsync("/v3/auth/" + path, request, TestContext.Current.CancellationToken);
+        answer.EnsureSuccessStatusCode();
+    }
+
     public static HttpClient ClientOf(ClusterMember member, string token) =>
         new() { BaseAddress = new Uri(member.Ports.ClientUrl), DefaultRequestHeaders = { { "Authorization", $"Bearer {token}" } } };
 
@@ -55,9 +63,9 @@ internal static class ClusterUsers
     }
 
     /// <summary>Fills in the login that the page shows.</summary>
-    public static async Task SignInAsync(IPage page)
+    public static async Task SignInAsync(IPage page, string name = "root")
     {
-        await page.Locator("input[name=name]").FillAsync("root");
+        await page.Locator("input[name=name]").FillAsync(name);
         await page.Locator("input[name=password]").FillAsync(Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign in" }).ClickAsync();
         await page.Locator("html[data-live]").WaitForAsync(new() { State = WaitForSelectorState.Attached });
