@@ -12,9 +12,6 @@ namespace WebEtcd.Dashboard.Controls;
 internal sealed class ValueWork<TKey, T>(Action render)
     where T : class
 {
-    /// <summary>For components that know no user.</summary>
-    private static readonly CallContext OfPages = new() { IsFromPage = true };
-
     private (TKey Key, T Result)? _done;
 
     /// <summary>Await it in a lifecycle method, so that a prerendered page has the result.</summary>
@@ -25,12 +22,12 @@ internal sealed class ValueWork<TKey, T>(Action render)
 
     /// <summary>Returns null while the result for this key is not there. Call it for each render.</summary>
     /// <param name="work">It may run on another thread, so it must use only what it has captured.</param>
-    public T? Of(TKey key, Func<T> work, CancellationToken closed)
+    public T? Of(TKey key, Func<T> work, CallContext call)
     {
         if (ResultOf(key) is null && Completion.IsCompleted)
         {
             _done = null;
-            ValueTask<T> running = ValueAdmission.RunAsync(work, OfPages.WithCancellation(closed));
+            ValueTask<T> running = ValueAdmission.RunAsync(work, call);
             if (running.IsCompletedSuccessfully)
             {
                 (_done, Refusal) = ((key, running.Result), null);

@@ -38,22 +38,26 @@ internal static class HttpBuffers
     {
         CancellationToken cancellation = context.Cancellation;
         PipeReader reader = http.Request.BodyReader;
-        StallWatch? watch = null;
+
+        // The first read answers "Expect: 100-continue". A client that is sending would get a refusal as a broken connection.
+        long? announced = http.Request.ContentLength;
+        StallWatch? watch = announced > ClientMemory.SmallBytes ? await AdmitAsync(http, announced.Value, context) : null;
         try
         {
-            while (true)
+            for (bool isExpected = false; ;)
             {
                 ReadResult read = await reader.ReadAsync(cancellation);
                 bool isDone = read.IsCompleted || read.Buffer.Length > maxBytes;
-                bool isLarge = (isDone ? read.Buffer.Length : http.Request.ContentLength) is { } length
-                    ? length > ClientMemory.SmallBytes
-                    : read.Buffer.Length > MaxUnannouncedBytes;
-                if (isLarge && watch is null)
+                long bytes = isDone ? read.Buffer.Length : announced ?? maxBytes;
+                if (watch is null && read.Buffer.Length > (isDone ? ClientMemory.SmallBytes : MaxUnannouncedBytes))
                 {
-                    long bytes = isDone ? read.Buffer.Length : http.Request.ContentLength ?? maxBytes;
-                    watch = await AdmitAsync(http, read, bytes, context.Peer, cancellation);
-                    context.IsRequestCounted = true;
+                    watch = await AdmitAsync(http, bytes, context, read);
+                }
+
+                if (watch is not null && !isExpected)
+                {
                     RequestWindow.Of(http)?.Expect(Math.Min(bytes, maxBytes) - read.Buffer.Length);
+                    isExpected = true;
                 }
 
                 if (isDone)
@@ -159,21 +163,23 @@ internal static class HttpBuffers
         }
     }
 
-    private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, ReadResult read, long bytes, string peer, CancellationToken cancellation)
+    /// <param name="read">The read that has shown the size, which a refusal must end.</param>
+    private static async ValueTask<StallWatch> AdmitAsync(HttpContext http, long bytes, CallContext context, ReadResult? read = null)
     {
         RequestBuffers buffers = MemoryOf(http).Requests;
         try
         {
-            await buffers.TakeAsync(bytes, peer, cancellation);
+            await buffers.TakeAsync(bytes, context.Peer, context.Cancellation);
         }
-        catch
+        catch when (read is { } open)
         {
-            http.Request.BodyReader.AdvanceTo(read.Buffer.End);
+            http.Request.BodyReader.AdvanceTo(open.Buffer.End);
             throw;
         }
 
+        context.IsRequestCounted = true;
         http.Response.RegisterForDispose(new HeldBytes(buffers.Release, bytes, watch: null));
-        return buffers.Watch(http.Request.BodyReader.CancelPendingRead, peer);
+        return buffers.Watch(http.Request.BodyReader.CancelPendingRead, context.Peer);
     }
 }
 

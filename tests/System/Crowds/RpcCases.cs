@@ -28,7 +28,7 @@ internal static class RpcCases
         new(Kv + "DeleteRange", "kv/deleterange", new DeleteRangeRequest { Key = Name, PrevKv = true }),
         new(Kv + "Txn", "kv/txn", Nested(levels: 1, ops: 128), Nested(levels: 3, ops: 30), Flood()),
         new(Kv + "Compact", "kv/compaction", Empty),
-        new("etcdserverpb.Watch/Watch", "watch", Watch(filters: 0), Watch(filters: 100_000)) { IsEndless = true },
+        new("etcdserverpb.Watch/Watch", "watch", Watch(filters: 0), Watch(filters: 100_000), Watch(filters: 500_000)) { IsEndless = true },
         new(Leases + "LeaseGrant", "lease/grant", new LeaseGrantRequest { TTL = 5 }),
         new(Leases + "LeaseRevoke", "lease/revoke kv/lease/revoke", new LeaseRevokeRequest { ID = Lease + 1 }),
         new(Leases + "LeaseTimeToLive", "lease/timetolive kv/lease/timetolive", new LeaseTimeToLiveRequest { ID = Lease, Keys = true }),

@@ -107,6 +107,12 @@ internal static class TxnAddress
     /// <summary>Returns the link to the transaction, without its secrets; null if it would be too long.</summary>
     public static string? Link(TxnDraft draft)
     {
+        // A page calls this while it renders, so it must not look for secrets in long values.
+        if (draft.Text.Length > MaxLength)
+        {
+            return null;
+        }
+
         string link = PageQuery.Link(PageLinks.Txn, query => Bind(query, TxnSecrets.Hide(draft)));
         return link.Length > MaxLength ? null : link;
     }

@@ -5,6 +5,8 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Logic.Values;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -79,10 +81,9 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
                 return (null, await WarnOfChangeAsync(editor.Current, services, call));
             }
 
-            if (!MayBreakSyntax && editor.Current is { } kv && SyntaxBreak.Of(kv.Value.ToStringUtf8(), Text) is { } format)
+            if (!MayBreakSyntax && editor.Current is { } kv && await WarnOfSyntaxAsync(kv, call) is { } warned)
             {
-                string warning = $"This is no longer valid {SyntaxLanguage.Name(format)}.";
-                return (null, this with { Problem = warning, IsWarned = true, MayBreakSyntax = true });
+                return (null, warned);
             }
 
             if (await editor.RestoreAsync(Key, Value, lease: 0, call))
@@ -94,6 +95,20 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
         return (editor.ReadError ?? editor.Error) is { } error
             ? (null, this with { Problem = ErrorText.Of(error), IsWarned = false })
             : (null, await WarnOfChangeAsync(editor.Conflict?.Theirs, services, call));
+    }
+
+    private async Task<RowEdit?> WarnOfSyntaxAsync(KeyValue current, CallContext call)
+    {
+        try
+        {
+            return await ValueAdmission.RunAsync(() => SyntaxBreak.Of(current.Value.ToStringUtf8(), Text), call) is { } format
+                ? this with { Problem = $"This is no longer valid {SyntaxLanguage.Name(format)}.", IsWarned = true, MayBreakSyntax = true }
+                : null;
+        }
+        catch (EtcdException error)
+        {
+            return this with { Problem = ErrorText.Of(error.Error), IsWarned = false };
+        }
     }
 
     private async Task<RowEdit> WarnOfChangeAsync(KeyValue? theirs, RowServices services, CallContext call)

@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
@@ -41,8 +43,9 @@ public abstract class BulkComponent : AddressedPage
     // A plan belongs to one revision, so later changes of the cluster do not change what is shown.
     private protected override Task ClusterChangedAsync() => Task.CompletedTask;
 
-    /// <summary>Makes a dry run. <paramref name="plan"/> gets the rules that say which keys the user can write.</summary>
-    private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) => PlanAsync(plan, static planned => planned);
+    /// <summary>Makes a dry run when it is admitted. <paramref name="plan"/> gets the rules that say which keys the user can write.</summary>
+    private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) =>
+        PlanAsync(rules => Services.GetRequiredService<FileConversions>().RunAsync(() => plan(rules), Call), static planned => planned);
 
     /// <summary>Makes a dry run whose result has more than the plan.</summary>
     /// <param name="read">Must not change what the form shows, because it may be outdated when it ends.</param>

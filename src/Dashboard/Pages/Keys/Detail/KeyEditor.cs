@@ -2,6 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -14,9 +15,6 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 /// </summary>
 public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = null)
 {
-    private ValueDraft _draft = new();
-    private (KeyValue Version, string Text)? _cachedBase;
-
     /// <summary>The key as last read; null before the first read, and when it does not exist.</summary>
     public KeyValue? Current { get; private set; }
 
@@ -33,12 +31,15 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
 
     public bool Editing { get; private set; }
 
-    public bool DraftIsHex => _draft.IsHex;
+    /// <summary>The draft as it is now. Each change makes a new instance.</summary>
+    public ValueDraft Value { get; private set; } = ValueDraft.Of(default);
+
+    public bool DraftIsHex => Value.IsHex;
 
     public string Draft
     {
-        get => _draft.Text;
-        set => _draft.Text = value;
+        get => Value.Text;
+        set => Value = Value.WithText(value);
     }
 
     /// <summary>Increases whenever something other than typing replaces the draft, so that the script of the editor draws the text again.</summary>
@@ -49,41 +50,8 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
 
     public KeyConflict? Conflict { get; private set; }
 
-    public ValueFormat DraftFormat => _draft.Format;
-
-    /// <summary>The first syntax error of the draft. It does not prevent saving.</summary>
-    public TextProblem? SyntaxError => _draft.SyntaxError;
-
-    public bool DraftIsCommentedJson => _draft.IsCommentedJson;
-
-    /// <summary>The draft is indented for editing, and saved on a single line as before.</summary>
-    public bool WillBeCompact => _draft.WillBeCompact;
-
-    /// <summary>Describes the byte order mark and the line ends that the value keeps; null for LF line ends without a byte order mark.</summary>
-    public string? Marks => _draft.Marks;
-
     /// <summary>The text that the draft started with; null when <see cref="Current"/> is not the revision that the draft is based on.</summary>
-    public string? BaseText
-    {
-        get
-        {
-            if (Current is not { } kv || kv.ModRevision != DraftRevision)
-            {
-                return null;
-            }
-
-            _cachedBase = _cachedBase is { } cached && ReferenceEquals(cached.Version, kv) ? cached : (kv, TextOf(kv));
-            return _cachedBase.Value.Text;
-        }
-    }
-
-    /// <summary>The draft has a syntax error that the current value does not have, so clients may fail to read it.</summary>
-    public bool BreaksSyntax => BrokenFormat is not null;
-
-    /// <summary>The format that the draft breaks; null for none. In a conflict, the current value is that of the other user.</summary>
-    public ValueFormat? BrokenFormat => Conflict?.Theirs is { } theirs
-        ? DraftIsHex ? null : SyntaxBreak.Of(TextOf(theirs), Draft)
-        : SyntaxError is not null && Current is { } kv ? SyntaxBreak.Of(BaseText ?? TextOf(kv), Draft) : null;
+    public string? BaseText => Current?.ModRevision == DraftRevision ? Value.BaseText : null;
 
     public LeaseDraft Lease { get; } = new(leases);
 
@@ -110,7 +78,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
                 Current = isFirstRead ? currentPair : Current;
                 if (isFirstRead)
                 {
-                    SetBase(currentPair);
+                    Value = new ValueDraft(currentPair?.Value.Memory ?? default, Draft, DraftIsHex);
                 }
 
                 Outdated = (currentPair?.ModRevision ?? 0) != DraftRevision;
@@ -131,8 +99,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         Editing = true;
         DraftRevision = Current?.ModRevision ?? 0;
         Lease.Reset();
-        _draft = ValueDraft.Of(Current?.Value.Memory ?? default);
-        _cachedBase = null;
+        Value = ValueDraft.Of(Current?.Value.Memory ?? default);
         DraftSerial++;
         DraftProblem = null;
     }
@@ -141,12 +108,11 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
     public void ResumeEdit(string draft, long revision, bool isHex)
     {
         Editing = true;
-        _draft = ValueDraft.Resume(draft, isHex);
+        Value = new ValueDraft(Current?.Value.Memory ?? default, draft, isHex);
         DraftSerial++;
         DraftRevision = revision;
         DraftProblem = null;
         Outdated = (Current?.ModRevision ?? 0) != revision;
-        SetBase(Current);
     }
 
     /// <summary>Stops editing without deleting the draft. The caller keeps its text for <see cref="ResumeEdit"/>.</summary>
@@ -189,20 +155,21 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         CancelEdit();
     }
 
-    /// <summary>The draft merged with the other user's changes; null if both users changed the same lines, or if the version that both changes are based on is unknown.</summary>
-    public string? Merged => MergeOf(Conflict, Draft, DraftIsHex);
-
-    public string? MergeOf(KeyConflict? conflict, string draft, bool isHex) =>
-        conflict is { Base: { } old, Theirs: { } theirs } && !isHex && KeyText.IsText(theirs.Value.Span)
-            ? LineMerge.Of(TextOf(old), draft, TextOf(theirs))
-            : null;
+    /// <summary>Returns what saving the draft would break; null for nothing. In a conflict, the current value is that of the other user.</summary>
+    /// <exception cref="EtcdException">The check has waited too long.</exception>
+    public Task<DraftBreak?> FindBreakAsync(CallContext call) => InterpretAsync(
+        static (draft, current, conflict) => conflict?.Theirs is { } theirs ? draft.BreakOf(theirs.Value.Memory)
+            : current is not null && draft.ReadSyntax().Error is not null ? draft.BreakOf(current.Value.Memory)
+            : null,
+        call);
 
     /// <summary>Replaces the draft by the merged text, for the user to check and save. Only then is it based on the other user's revision.</summary>
-    public void Merge()
+    /// <exception cref="EtcdException">The merge has waited too long.</exception>
+    public async Task MergeAsync(CallContext call)
     {
-        if (Merged is { } merged && Conflict?.Theirs is { } theirs)
+        if (await InterpretAsync(static (draft, _, conflict) => conflict?.Merge(draft), call) is { } merged && Conflict?.Theirs is { } theirs)
         {
-            (Draft, Current, DraftRevision) = (merged, theirs, theirs.ModRevision);
+            (Value, Current, DraftRevision) = (Value.MergedWith(theirs.Value.Memory, merged), theirs, theirs.ModRevision);
             (Conflict, Outdated) = (null, false);
             DraftSerial++;
         }
@@ -258,7 +225,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
             return false;
         }
 
-        if (_draft.ToBytes() is not { } value)
+        if (Value.ToBytes() is not { } value)
         {
             DraftProblem = "Hex needs pairs of the digits 0 to 9 and a to f.";
             return false;
@@ -374,17 +341,28 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         return answer.Kvs.FirstOrDefault();
     }
 
-    /// <summary>Returns a version of the key in the layout of the draft.</summary>
-    public string TextOf(KeyValue version) => _draft.Show(version.Value.Memory);
-
-    private void SetBase(KeyValue? version)
+    /// <summary>The user may type while the work waits, so it is repeated until its result is about the present state.</summary>
+    private async Task<T> InterpretAsync<T>(Func<ValueDraft, KeyValue?, KeyConflict?, T> work, CallContext call)
     {
-        _draft.SetBase(version?.Value.Memory ?? default);
-        _cachedBase = null;
+        while (true)
+        {
+            (ValueDraft draft, KeyValue? current, KeyConflict? conflict) = (Value, Current, Conflict);
+            T result = await ValueAdmission.RunAsync(() => work(draft, current, conflict), call);
+            if (draft == Value && conflict == Conflict)
+            {
+                return result;
+            }
+        }
     }
 }
 
 /// <summary>Another user has changed the key since it was read.</summary>
 /// <param name="Theirs">The key as it is now; null when it was deleted.</param>
 /// <param name="Base">The version that both changes are based on; null when the key did not exist, or when that version is compacted.</param>
-public sealed record KeyConflict(KeyValue? Theirs, KeyValue? Base = null);
+public sealed record KeyConflict(KeyValue? Theirs, KeyValue? Base = null)
+{
+    /// <summary>Returns the draft with the other user's changes; null if both changed the same lines, or if <see cref="Base"/> is unknown.</summary>
+    internal string? Merge(ValueDraft draft) => Base is not null && Theirs is not null && !draft.IsHex && KeyText.IsText(Theirs.Value.Span)
+        ? LineMerge.Of(draft.Show(Base.Value.Memory), draft.Text, draft.Show(Theirs.Value.Memory))
+        : null;
+}

@@ -7,6 +7,7 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 /// <summary>
 /// A value as editable text. Text keeps its line ends and its byte order mark; other values are edited in hex. JSON on a single line is indented for editing, unless
 /// that makes it too long, and saved on a single line again.
+/// It is immutable. Only <see cref="ReadSyntax"/> and <see cref="BreakOf"/> interpret values, so only they need the admission.
 /// </summary>
 public sealed class ValueDraft
 {
@@ -16,79 +17,54 @@ public sealed class ValueDraft
     /// <summary>The largest value that is edited in hex, with three characters for each byte.</summary>
     private const int MaxHexBytes = 1 << 20;
 
-    private ValueFormat _format = ValueFormat.Text;
-    private DraftSyntax? _cachedSyntax;
-
     // The replaced text, if it has other line ends than LF.
-    private string? _textWithCarriageReturns;
-    private bool _hasComments;
-    private bool _hasOrderMark;
-    private bool _isCompact;
-    private bool _isSpaced;
+    private readonly string? _textWithCarriageReturns;
+    private readonly bool _hasOrderMark;
+    private readonly bool _isCompact;
+    private readonly bool _isSpaced;
 
-    // Files such as .env and INI look like TOML, but follow other rules.
-    private bool _isToml;
+    // All texts that replace one value share it. Its work may be interrupted, so it must not keep an exception.
+    private readonly Lazy<BaseSyntax> _baseSyntax;
 
-    public string Text
+    /// <param name="replaced">The value that the draft replaces, which decides about format, line ends and layout.</param>
+    /// <param name="text">Null for the text of that value.</param>
+    public ValueDraft(ReadOnlyMemory<byte> replaced, string? text, bool isHex)
     {
-        get;
-        set
-        {
-            if (field != value)
-            {
-                (field, _cachedSyntax) = (value, null);
-            }
-        }
-    } = "";
+        string stored = isHex ? "" : Encoding.UTF8.GetString(TextMarks.Strip(replaced).Span);
+        _baseSyntax = new(() => BaseSyntax.Of(replaced), LazyThreadSafetyMode.PublicationOnly);
+        _textWithCarriageReturns = stored.Contains('\r', StringComparison.Ordinal) ? stored : null;
+        _hasOrderMark = !isHex && TextMarks.HasOrderMark(replaced.Span);
+        _isSpaced = IsCompact(stored, isSpaced: true);
+        _isCompact = _isSpaced || IsCompact(stored, isSpaced: false);
+        IsHex = isHex;
+        Marks = isHex ? null : TextMarks.Describe(replaced.Span);
+        BaseText = Show(replaced);
+        Text = text ?? BaseText;
+    }
 
-    public bool IsHex { get; private set; }
+    public string Text { get; private set; }
 
-    /// <summary>The format of the replaced value. If that was plain text, the format that the draft looks like.</summary>
-    public ValueFormat Format => Syntax.Format;
+    /// <summary>The replaced value, as <see cref="Show"/> gives it.</summary>
+    public string BaseText { get; private set; }
 
-    /// <summary>The first syntax error of the text in its <see cref="Format"/>; null when none is known.</summary>
-    public TextProblem? SyntaxError => Syntax.SyntaxError;
-
-    /// <summary>The text is JSON that is valid only with comments or trailing commas.</summary>
-    public bool IsCommentedJson => Syntax.IsCommented;
-
-    /// <summary>Whether the text is saved on a single line, as the replaced value was.</summary>
-    public bool WillBeCompact => _isCompact && Text.Contains('\n', StringComparison.Ordinal) && Format == ValueFormat.Json && SyntaxError is null;
+    public bool IsHex { get; }
 
     /// <summary>Describes the byte order mark and the line ends that the value keeps; null for LF line ends without a byte order mark.</summary>
-    public string? Marks { get; private set; }
+    public string? Marks { get; }
 
-    // Cached for each text, because the page renders often.
-    private DraftSyntax Syntax => _cachedSyntax ??= ReadSyntax();
+    /// <summary>Whether the text is saved on a single line, as the replaced value was.</summary>
+    private bool WillBeCompact => _isCompact && Text.Contains('\n', StringComparison.Ordinal) && DraftCheck.Of(Text, ValueFormat.Json) is null;
 
     /// <summary>Whether a value is small enough to be edited.</summary>
     public static bool Fits(ReadOnlySpan<byte> value) => value.Length <= MaxHexBytes || (value.Length <= MaxTextBytes && KeyText.IsText(value));
 
-    public static ValueDraft Of(ReadOnlyMemory<byte> value)
-    {
-        ValueDraft draft = new() { IsHex = !KeyText.IsText(value.Span) };
-        draft.SetBase(value);
-        draft.Text = draft.Show(value);
-        return draft;
-    }
+    public static ValueDraft Of(ReadOnlyMemory<byte> value) => new(value, text: null, isHex: !KeyText.IsText(value.Span));
 
-    /// <summary>Continues a draft that was started on another node.</summary>
-    public static ValueDraft Resume(string text, bool isHex) => new() { Text = text, IsHex = isHex };
+    /// <summary>Returns this instance if the text is the same.</summary>
+    public ValueDraft WithText(string text) => text == Text ? this : Copy(text, BaseText);
 
-    /// <summary>Sets the value that the draft replaces, which decides about format, line ends and layout.</summary>
-    public void SetBase(ReadOnlyMemory<byte> value)
-    {
-        _cachedSyntax = null;
-        _format = ValueText.Suggest(value);
-        _isToml = _format == ValueFormat.Toml && DraftCheck.Of(Encoding.UTF8.GetString(TextMarks.Strip(value).Span), _format) is null;
-        _hasComments = _format == ValueFormat.Json && CommentedJson.Is(TextMarks.Strip(value).Span);
-        _textWithCarriageReturns = !IsHex && value.Span.Contains((byte)'\r') ? Encoding.UTF8.GetString(TextMarks.Strip(value).Span) : null;
-        _hasOrderMark = !IsHex && TextMarks.HasOrderMark(value.Span);
-        string text = _format == ValueFormat.Json ? Encoding.UTF8.GetString(TextMarks.Strip(value).Span) : "";
-        _isSpaced = IsCompact(text, isSpaced: true);
-        _isCompact = _isSpaced || IsCompact(text, isSpaced: false);
-        Marks = IsHex ? null : TextMarks.Describe(value.Span);
-    }
+    /// <summary>Returns a draft that replaces another version of the value. It keeps its layout, in which the text was merged.</summary>
+    public ValueDraft MergedWith(ReadOnlyMemory<byte> version, string text) => Copy(text, Show(version));
 
     /// <summary>Converts another version of the value to the same layout, so that both can be compared.</summary>
     public string Show(ReadOnlyMemory<byte> value)
@@ -118,22 +94,56 @@ public sealed class ValueDraft
         return _hasOrderMark ? TextMarks.Mark(value) : value;
     }
 
-    private DraftSyntax ReadSyntax()
+    public DraftSyntax ReadSyntax()
     {
-        ValueFormat format = IsHex ? ValueFormat.Hex : _format == ValueFormat.Text ? ValueText.Suggest(Encoding.UTF8.GetBytes(Text)) : _format;
+        BaseSyntax old = _baseSyntax.Value;
+        ValueFormat format = IsHex ? ValueFormat.Hex : old.Format == ValueFormat.Text ? ValueText.Suggest(Encoding.UTF8.GetBytes(Text)) : old.Format;
 
         // The readers of a value without comments may not accept them. A value that was no JSON before has no such readers.
-        bool allowsComments = format == ValueFormat.Json && (_hasComments || _format != ValueFormat.Json);
-        TextProblem? error = format == ValueFormat.Toml && !_isToml ? null : DraftCheck.Of(Text, format, isLenient: allowsComments);
-        return new DraftSyntax(format, error, allowsComments && CommentedJson.Is(Encoding.UTF8.GetBytes(Text)));
+        bool allowsComments = format == ValueFormat.Json && (old.HasComments || old.Format != ValueFormat.Json);
+        TextProblem? error = format == ValueFormat.Toml && !old.IsToml ? null : DraftCheck.Of(Text, format, isLenient: allowsComments);
+        return new DraftSyntax(format, error, allowsComments && CommentedJson.Is(Encoding.UTF8.GetBytes(Text)), WillBeCompact);
+    }
+
+    /// <summary>Returns the format in which the value is valid and the text is not; null for none.</summary>
+    public DraftBreak? BreakOf(ReadOnlyMemory<byte> value) => !IsHex && SyntaxBreak.Of(Show(value), Text) is { } format
+        ? new DraftBreak(format, SyntaxBreak.IsUnchecked(Text, format))
+        : null;
+
+    private ValueDraft Copy(string text, string baseText)
+    {
+        var copy = (ValueDraft)MemberwiseClone();
+        (copy.Text, copy.BaseText) = (text, baseText);
+        return copy;
     }
 
     // Whether the text is JSON on one line, with the spaces that programs write. Other spaces are formatting by hand, which is kept.
     private static bool IsCompact(string text, bool isSpaced) =>
-        !text.Contains('\n', StringComparison.Ordinal) && DraftCheck.Of(text, ValueFormat.Json) is null && JsonLayout.Compact(text, isSpaced) == text;
+        text is ['{' or '[', ..] && !text.Contains('\n', StringComparison.Ordinal)
+        && DraftCheck.Of(text, ValueFormat.Json) is null && JsonLayout.Compact(text, isSpaced) == text;
 
-    private sealed record DraftSyntax(ValueFormat Format, TextProblem? SyntaxError, bool IsCommented);
+    /// <param name="IsToml">Files such as .env and INI look like TOML, but follow other rules.</param>
+    private sealed record BaseSyntax(ValueFormat Format, bool IsToml, bool HasComments)
+    {
+        public static BaseSyntax Of(ReadOnlyMemory<byte> value)
+        {
+            ValueFormat format = ValueText.Suggest(value);
+            ReadOnlySpan<byte> text = TextMarks.Strip(value).Span;
+            bool isToml = format == ValueFormat.Toml && DraftCheck.Of(Encoding.UTF8.GetString(text), format) is null;
+            return new BaseSyntax(format, isToml, format == ValueFormat.Json && CommentedJson.Is(text));
+        }
+    }
 }
+
+/// <param name="Format">The format of the replaced value. If that was plain text, the format that the draft looks like.</param>
+/// <param name="Error">The first syntax error; null when none is known. It does not prevent saving.</param>
+/// <param name="IsCommentedJson">The text is JSON that is valid only with comments or trailing commas.</param>
+/// <param name="WillBeCompact">The text is indented for editing, and saved on a single line as before.</param>
+public sealed record DraftSyntax(ValueFormat Format, TextProblem? Error, bool IsCommentedJson, bool WillBeCompact);
+
+/// <summary>A draft has a syntax error that the current value does not have, so clients may fail to read it.</summary>
+/// <param name="IsUnchecked">The draft is only too long to be checked.</param>
+public sealed record DraftBreak(ValueFormat Format, bool IsUnchecked);
 
 /// <summary>The data with which another node continues a draft that the browser has kept.</summary>
 /// <param name="Revision">The revision that the draft is based on.</param>

@@ -87,7 +87,7 @@ public sealed class KeyEditorTests
         await _editor.SaveAsync(Key, Call);
 
         // Both have changed the same line, so there is nothing to combine.
-        _editor.Merge();
+        await _editor.MergeAsync(Call);
         _editor.Draft = "mine again";
         Assert.False(await _editor.SaveAsync(Key, Call));
         Assert.Equal("theirs", Stored);

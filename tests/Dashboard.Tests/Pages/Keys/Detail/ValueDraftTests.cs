@@ -25,8 +25,7 @@ public sealed class ValueDraftTests
         var draft = ValueDraft.Of(Encoding.UTF8.GetBytes(stored));
         Assert.Equal(shown, draft.Text);
         Assert.Equal(stored, Encoding.UTF8.GetString(draft.ToBytes()!));
-        draft.Text = written;
-        Assert.Equal(saved, Encoding.UTF8.GetString(draft.ToBytes()!));
+        Assert.Equal(saved, Encoding.UTF8.GetString(draft.WithText(written).ToBytes()!));
     }
 
     [Theory]
@@ -36,8 +35,7 @@ public sealed class ValueDraftTests
     [InlineData("", "{\"a\": 1 /* c */}", true)]
     public void Comments_in_json_are_an_error_only_if_the_stored_json_has_none(string stored, string written, bool isValid)
     {
-        var draft = ValueDraft.Of(Encoding.UTF8.GetBytes(stored));
-        draft.Text = written;
-        Assert.Equal((isValid, isValid), (draft.SyntaxError is null, draft.IsCommentedJson));
+        DraftSyntax syntax = ValueDraft.Of(Encoding.UTF8.GetBytes(stored)).WithText(written).ReadSyntax();
+        Assert.Equal((isValid, isValid), (syntax.Error is null, syntax.IsCommentedJson));
     }
 }
