@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Reflection;
 using System.Text.Json;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
@@ -13,8 +14,8 @@ internal interface IMemberRoutes : IDisposable
     /// <summary>Reads a route of <c>/api/v1</c>.</summary>
     Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation);
 
-    /// <summary>Whether a quorum confirms a read of this member in time.</summary>
-    Task<bool> ConfirmsReadAsync();
+    /// <summary>Returns an empty text if the answer names no release.</summary>
+    Task<string> ReadReleaseAsync(CancellationToken cancellation);
 }
 
 /// <summary>Reads the copies of members over their REST API, and the files that the flags of <c>doctor</c> name.</summary>
@@ -23,6 +24,11 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
 {
     /// <summary>A bucket may have many thousands of files to list.</summary>
     public static readonly TimeSpan BackupTimeout = TimeSpan.FromMinutes(1);
+
+    private const string WithoutState = "its release cannot report the state of its data";
+
+    private static readonly string s_ownRelease =
+        Assembly.GetEntryAssembly()?.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "";
 
     /// <summary>The simulation puts its own network here.</summary>
     public Func<Uri, IMemberRoutes> Connect { get; init; } = url => new DoctorRemote(url, options);
@@ -49,10 +55,17 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             {
                 string route = $"copies?backups={readsBackups}&revisions={string.Join(',', revisions)}";
                 JsonElement answer = await remote.ReadAsync(route, ownLogin, timeout.Token);
-                MemberState state = await ReadStateAsync(remote, answer, timeout.Token);
+                if (FindOldRelease(answer, await remote.ReadReleaseAsync(timeout.Token)) is { } reason)
+                {
+                    return MemberReply.Without(address, Absence.Unread, reason, answer.GetProperty("copies")[0].GetProperty("name").ToString());
+                }
+
+                MemberState state = StateOf(answer.GetProperty("state"));
                 DataCopy[] copies = [.. answer.GetProperty("copies").EnumerateArray().Select(CopyOf)];
                 copies[0] = copies[0] with { State = state, IsServing = copies[0].IsServing && !state.HasUnconfirmedLeader };
                 BackupFault[] faults = [.. ItemsOf(answer, "backupFaults").Select(FaultOf)];
+
+                // A member of the previous release repeats the faults among the problems.
                 var listing = new CopyListing(copies, [.. TextsOf(answer, "problems").Except(faults.Select(fault => fault.Text))])
                 {
                     Faults = faults,
@@ -83,7 +96,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         string name = findings.GetProperty("member").ToString();
         if (!isWaiting)
         {
-            return MemberReply.Without(address, Absence.Unread, "its release cannot report the state of its data", name);
+            return MemberReply.Without(address, Absence.Unread, WithoutState, name);
         }
 
         MemberReply reply = IsSet(findings, "empty")
@@ -92,49 +105,11 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         return reply with { PeerUrls = [.. ItemsOf(findings, "peerUrls").Select(url => url.ToString())] };
     }
 
-    /// <summary>An earlier release names the leader that it remembers, so this command asks for the confirmation.</summary>
-    private static async Task<MemberState> ReadStateAsync(IMemberRoutes remote, JsonElement answer, CancellationToken cancellation)
-    {
-        bool hasState = answer.TryGetProperty("state", out JsonElement body);
-        MemberState state = hasState ? StateOf(body) : await ReadEarlierStateAsync(remote, answer.GetProperty("copies")[0], cancellation);
-        if (hasState && body.TryGetProperty("unconfirmedLeader", out JsonElement unconfirmed))
-        {
-            return unconfirmed.GetBoolean() ? state.WithoutConfirmation() : state;
-        }
-
-        return state.LeaderId == 0 || await remote.ConfirmsReadAsync() ? state : state.WithoutConfirmation();
-    }
-
-    /// <summary>An earlier release has a part of the state in its other routes.</summary>
-    private static async Task<MemberState> ReadEarlierStateAsync(IMemberRoutes remote, JsonElement own, CancellationToken cancellation)
-    {
-        JsonElement cluster = await remote.ReadAsync("cluster", login: null, cancellation);
-        JsonElement findings = await remote.ReadAsync("findings", login: null, cancellation);
-        IEnumerable<string> CausesOf(FindingCode code) => findings.GetProperty("findings").EnumerateArray()
-            .Where(finding => DoctorAnswer.TextOf(finding, "code") == code.Name)
-            .Select(finding => finding.GetProperty("cause").ToString());
-
-        // Only the wording of such a release shows that its alarm is for all members.
-        static ulong AlarmOf(string cause) =>
-            cause.Contains("no quorum of them has the same", StringComparison.Ordinal) ? 0 : MemberState.UnnamedMember;
-
-        KnownMember[] members =
-        [
-            .. cluster.GetProperty("members").EnumerateArray()
-                .Select(member => MemberOf(member) with { Answers = member.TryGetProperty("term", out _) }),
-        ];
-        ulong IdOfName(JsonElement name) => Array.Find(members, member => name.ValueEquals(member.Name))?.Id ?? 0;
-
-        // While one member has stopped, such a release does not say whether it is this one.
-        bool isInDoubt = CausesOf(FindingCodes.HistoriesDiffer).Any();
-        bool hasLeader = !isInDoubt && (own.GetProperty("serving").GetBoolean() || cluster.GetProperty("quorum").GetBoolean());
-        return new MemberState(IdOf(findings.GetProperty("cluster_id")), IdOfName(own.GetProperty("name")), members)
-        {
-            LeaderId = hasLeader && cluster.TryGetProperty("leader", out JsonElement leader) ? IdOfName(leader) : 0,
-            HasStopped = isInDoubt ? null : false,
-            Alarms = [.. CausesOf(FindingCodes.StoresDiffer).Select(AlarmOf)],
-        };
-    }
+    /// <summary>Says why a running member is not read; null if it is. A proxy may hide its release.</summary>
+    private static string? FindOldRelease(JsonElement answer, string release) =>
+        MemberReleases.IsTooOld(release, s_ownRelease) ? $"{MemberReleases.Explain(release, s_ownRelease)}. {MemberReleases.Step.TrimEnd('.')}"
+        : answer.TryGetProperty("state", out JsonElement state) && state.TryGetProperty("unconfirmedLeader", out _) ? null
+        : WithoutState;
 
     private static MemberState StateOf(JsonElement state)
     {
@@ -144,9 +119,12 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
             Answers = member.GetProperty("answers").GetBoolean(),
             HasOtherData = IsSet(member, "otherData"),
         });
+        ulong leaderId = IdOf(state.GetProperty("leaderId"));
+        bool isUnconfirmed = state.GetProperty("unconfirmedLeader").GetBoolean();
         return new MemberState(IdOf(state.GetProperty("clusterId")), IdOf(state.GetProperty("memberId")), [.. members])
         {
-            LeaderId = IdOf(state.GetProperty("leaderId")),
+            LeaderId = isUnconfirmed ? 0 : leaderId,
+            UnconfirmedLeaderId = isUnconfirmed ? leaderId : 0,
             HasStopped = state.GetProperty("stopped").GetBoolean(),
             Alarms = [.. state.GetProperty("corruptAlarms").EnumerateArray().Select(IdOf)],
             Joins = state.GetProperty("joins").GetBoolean(),
@@ -197,7 +175,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
     private static BackupFault FaultOf(JsonElement fault) =>
         new(fault.GetProperty("backup").ToString(), fault.GetProperty("revision").GetInt64(), fault.GetProperty("text").ToString());
 
-    /// <summary>For a field that earlier releases lack.</summary>
+    /// <summary>For a field that an answer may leave out.</summary>
     private static bool IsSet(JsonElement body, string name) => body.TryGetProperty(name, out JsonElement flag) && flag.GetBoolean();
 
     /// <inheritdoc cref="IsSet"/>

@@ -98,7 +98,7 @@ internal static class DoctorCommand
         }
         catch (Exception error) when (DoctorRemote.IsFailure(error))
         {
-            // Early releases lack this route. The summary says what is not known then.
+            // The summary says what is not known then.
             return answer with { IsWaiting = error is HttpRequestException { StatusCode: HttpStatusCode.ServiceUnavailable } };
         }
     }
@@ -181,33 +181,13 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
         }
 
         using HttpResponseMessage response = await Http.GetAsync(new Uri($"{RestRoot}/{route}", UriKind.Relative), cancellation);
-        if (login is not null && response.StatusCode == HttpStatusCode.Unauthorized
-            && !(await response.Content.ReadAsStringAsync(cancellation)).Contains("\"bad_password\"", StringComparison.Ordinal))
-        {
-            // Early releases accept only tokens.
-            Http.DefaultRequestHeaders.Authorization = null;
-            await SignInAsync(login, cancellation);
-            return await ReadAsync(route, login: null, cancellation);
-        }
-
         return await ReadJsonAsync(response, cancellation);
     }
 
-    public async Task<bool> ConfirmsReadAsync()
+    public async Task<string> ReadReleaseAsync(CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(MemberState.ConfirmationTime);
-        try
-        {
-            using HttpResponseMessage response = await Http.GetAsync(new Uri("/readyz/linearizable_read", UriKind.Relative), timeout.Token);
-
-            // A member that follows another cluster asks that one after its own quorum. Only the wording of its release shows which has failed.
-            return response.IsSuccessStatusCode
-                || (await response.Content.ReadAsStringAsync(timeout.Token)).Contains("the followed cluster does not confirm", StringComparison.Ordinal);
-        }
-        catch (Exception error) when (IsFailure(error))
-        {
-            return false;
-        }
+        using HttpResponseMessage response = await Http.GetAsync(new Uri("/version", UriKind.Relative), cancellation);
+        return response.Headers.TryGetValues("WebEtcd-Version", out IEnumerable<string>? releases) ? releases.First() : "";
     }
 
     /// <exception cref="IOException">The file cannot be written.</exception>

@@ -7,9 +7,7 @@ namespace WebEtcd.Cli;
 /// <summary>Prints the findings of all members, each once and the worst first.</summary>
 internal static class FindingText
 {
-    /// <summary>
-    /// A plan replaces the next steps of these findings. Those of earlier releases have recipes that would contradict it.
-    /// </summary>
+    /// <summary>A plan replaces the next steps of these findings.</summary>
     private static readonly string[] s_plannedCodes =
     [
         FindingCodes.HistoriesDiffer.Name, FindingCodes.StoresDiffer.Name, FindingCodes.StoreUncompared.Name,

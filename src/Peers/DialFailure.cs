@@ -7,6 +7,8 @@ internal sealed record DialFailure(DialOutcome Outcome, string Reason)
 {
     /// <summary>Null unless the peer has shown a certificate, and the connection has ended before the answer to the hello.</summary>
     public ShownCertificate? Certificate { get; init; }
+
+    public bool IsReleaseTooOld { get; init; }
 }
 
 /// <summary>For a peer with several URLs, the highest outcome counts.</summary>

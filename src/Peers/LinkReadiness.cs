@@ -20,9 +20,7 @@ internal sealed class LinkReadiness(TimeProvider time)
             return [];
         }
 
-        // This member has probably just been upgraded, and so has noted no addresses. A silent voter may then run behind an old name.
-        bool isUpgrade = voters.Any(link => link.Inbound == InboundState.FromEarlierRelease);
-        ulong[] awaited = [.. voters.Where(link => link.HasName && IsAwaited(link, isUpgrade)).Select(link => link.MemberId)];
+        ulong[] awaited = [.. voters.Where(link => link.HasName && IsAwaited(link)).Select(link => link.MemberId)];
         if (awaited.Length == 0)
         {
             _isOver = true;
@@ -31,15 +29,13 @@ internal sealed class LinkReadiness(TimeProvider time)
         return awaited;
     }
 
-    private static bool IsAwaited(PeerLinkView link, bool isUpgrade) => link switch
+    private static bool IsAwaited(PeerLinkView link) => link switch
     {
         { IsConnected: true } => link.Inbound == InboundState.None,
         { Inbound: not InboundState.None } or { Failure: null } => true,
 
         // The peer runs. It may reject this member's certificate only until DNS has the new address.
         { Failure.Certificate: { Problem: null } } => true,
-
-        // A closed port proves nothing, since another pod may have the old address.
-        _ => isUpgrade,
+        _ => false,
     };
 }

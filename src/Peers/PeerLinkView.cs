@@ -59,9 +59,6 @@ internal enum InboundState
 {
     None,
     Open,
-
-    /// <summary>Open, from a release that dials only names.</summary>
-    FromEarlierRelease,
 }
 
 /// <param name="ClusterId">The cluster of the process that has refused this member.</param>

@@ -87,4 +87,7 @@ internal static partial class PeerLog
 
     [LoggerMessage(27, LogLevel.Information, "the name {Host} now leads to peer {Peer:x} at {Address}")]
     public static partial void NameConfirmed(ILogger logger, string host, ulong peer, IPAddress? address);
+
+    [LoggerMessage(29, LogLevel.Error, "rejected peer {Peer:x} at {Url}: {Reason}")]
+    public static partial void ReleaseTooOld(ILogger logger, ulong peer, string url, string reason);
 }

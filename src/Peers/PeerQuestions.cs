@@ -55,7 +55,7 @@ internal static class PeerQuestions
 }
 
 /// <summary>
-/// The answer of a member, or the error of the call. After an error, the member counts as silent or as an earlier release.
+/// The answer of a member, or the error of the call. After an error, the member counts as silent.
 /// </summary>
 internal sealed class PeerAnswer<T>
     where T : class
@@ -70,8 +70,8 @@ internal sealed class PeerAnswer<T>
     /// <summary>The error of the member or the connection, unchanged; or a timeout or an unreadable answer. Else null.</summary>
     public EtcdError? Error { get; }
 
-    /// <summary>The member does not know the method. That is also so if it runs without the flag that the method belongs to.</summary>
-    public bool IsEarlierRelease => Error?.Code == StatusCode.Unimplemented;
+    /// <summary>The member runs without the flag that the method belongs to.</summary>
+    public bool LacksMethod => Error?.Code == StatusCode.Unimplemented;
 
     /// <summary>The member counts as silent, but it runs. This matters to a check that passes over members that are down.</summary>
     public bool IsUnreadable { get; init; }

@@ -8,7 +8,7 @@ public sealed record StorageOptions
     /// <summary>The data directory. Created if it does not exist.</summary>
     public required string DataDirectory { get; init; }
 
-    /// <summary>Whether the directory gets marker files on which etcd fails. False removes them, which earlier releases need.</summary>
+    /// <summary>Whether the directory gets marker files on which etcd fails.</summary>
     public bool GuardsAgainstEtcd { get; init; }
 
     /// <summary>Whether the directory opens although a join, damage or restore note is damaged. Only for reading a copy.</summary>

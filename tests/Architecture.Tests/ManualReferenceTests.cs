@@ -5,10 +5,8 @@ namespace WebEtcd.Architecture.Tests;
 /// <summary>The pages and headings of the manual that messages name exist.</summary>
 public sealed partial class ManualReferenceTests
 {
-    /// <summary>Released programs and charts print these, so they must stay. Add those of each new release.</summary>
+    /// <summary>The program and the chart of the previous release print these.</summary>
     [Theory]
-    [InlineData("docs/damage.md", "Several damaged members")]
-    [InlineData("docs/flags.md", "Flags")]
     [InlineData("docs/install.md", "Container")]
     [InlineData("docs/kubernetes.md", "Empty a volume")]
     [InlineData("docs/kubernetes.md", "Enlarge the volumes")]
@@ -33,9 +31,8 @@ public sealed partial class ManualReferenceTests
     [Fact]
     public void The_README_lists_every_page()
     {
-        string[] pointers = ["docs/damage.md", "docs/flags.md"];
         string table = Repository.Text("README.md").Split("\n## Documentation")[1];
-        IEnumerable<string> pages = Repository.Files.Where(file => Page().IsMatch(file)).Except(pointers);
+        IEnumerable<string> pages = Repository.Files.Where(file => Page().IsMatch(file));
         Assert.All(pages, page => Assert.Contains($"({page})", table, StringComparison.Ordinal));
     }
 

@@ -34,19 +34,23 @@ public sealed class DoctorPlanTests
     }
 
     [Theory]
-    [InlineData("The store of a removed member differs from the stores of the other members.", "Only the alarm remains")]
-    [InlineData("The stores of the members differ, and no quorum of them has the same one.", "Choose one timeline")]
-    public async Task The_alarm_of_an_earlier_release_is_not_just_ended_if_it_is_for_all_members(string cause, string expected)
+    [InlineData("0.27.1010857", true, "it runs release 0.27.1010857, and this release")]
+    [InlineData("0.27.1051105", true, "Stop it, and start it with this release")]
+    [InlineData("", false, "its release cannot report the state of its data")]
+    [InlineData("0.27.1051106", true, null)]
+    [InlineData("0.2.0", true, null)]
+    public async Task A_running_member_of_an_old_release_is_unread_and_no_plan_gives_it_up(string release, bool hasState, string? reason)
     {
-        string alarm = FindingOf("error", "stores-differ", cause);
-        (int exitCode, string screen) = await CompareAsync(alarm, alarm);
+        using var member = new Survivor { Release = release, HasState = hasState };
+        RecoveryPlan plan = await member.PlanAsync(new CopyListing([new DataCopy(CopyKind.Backup, "old.db", new CopySummary(1, 0, 0, 0, 0), 0)], []));
 
-        Assert.Contains(expected, screen, StringComparison.Ordinal);
-        Assert.Equal(1, exitCode);
+        Assert.Equal(reason is null ? [] : [("n1", Absence.Unread)], plan.Facts.Absent.Select(absent => (absent.Member.Name, absent.Absence)));
+        Assert.All(plan.Facts.Absent, absent => Assert.Contains(reason!, absent.Reason, StringComparison.Ordinal));
+        Assert.Equal(reason is not null, plan.Options.Count == 0);
     }
 
     [Fact]
-    public async Task A_member_of_an_earlier_release_serves_only_if_a_quorum_confirms_a_read()
+    public async Task A_member_serves_only_if_a_quorum_confirms_its_leader()
     {
         (int exitCode, string screen) = await CompareAsync(ofFirst: "", ofSecond: "", hasQuorum: false);
 
@@ -77,7 +81,7 @@ public sealed class DoctorPlanTests
     [Fact]
     public async Task A_place_that_hangs_is_waited_for_once_and_named_first()
     {
-        using var member = new EarlierMember { HasHangingPlace = true };
+        using var member = new Survivor { HasHangingPlace = true };
         RecoveryPlan plan = await member.PlanAsync(new CopyListing([new DataCopy(CopyKind.Backup, "old.db", new CopySummary(1, 0, 0, 0, 0), 0)], []));
 
         Assert.Contains("did not finish reading its backups", Assert.Single(plan.IfUnusable).Text, StringComparison.Ordinal);
@@ -85,9 +89,9 @@ public sealed class DoctorPlanTests
     }
 
     [Fact]
-    public async Task The_backup_of_an_earlier_release_is_checked_first_and_gives_way_to_the_check_of_a_named_place()
+    public async Task An_unchecked_backup_is_checked_first_and_gives_way_to_the_check_of_a_named_place()
     {
-        using var member = new EarlierMember();
+        using var member = new Survivor();
 
         Assert.Equal(StepKind.CheckBackup, (await member.PlanAsync()).Options[0].Steps[0].Kind);
         RecoveryPlan again = await member.PlanAsync(new CopyListing([], []) { Faults = [new BackupFault("chain", 50, "It is damaged.")] });
@@ -104,7 +108,7 @@ public sealed class DoctorPlanTests
             State = new MemberState(ClusterId: 7, MemberId: 0xa2, [new KnownMember(0xa2, name, ["https://n2:2380"])]),
         };
 
-        using var member = new EarlierMember();
+        using var member = new Survivor();
         RecoveryPlan plan = await member.PlanAsync(new CopyListing([Stored("a2"), Stored("n2") with { KeptFolder = "member.kept-a2" }], []));
         Assert.Empty(plan.Facts.Absent);
     }
@@ -155,7 +159,7 @@ public sealed class DoctorPlanTests
     private static string FindingOf(string level, string code, string cause) =>
         $$"""{"level":"{{level}}","code":"{{code}}","title":"A problem","cause":"{{cause}}","next_step":"Look."}""";
 
-    /// <summary>Asks the first of two members with the same data. They answer as an earlier release does.</summary>
+    /// <summary>Asks the first of two members with the same data.</summary>
     private static async Task<(int ExitCode, string Screen)> CompareAsync(
         string ofFirst, string ofSecond, bool hasQuorum = true, CopyListing? directory = null)
     {
@@ -169,21 +173,21 @@ public sealed class DoctorPlanTests
             string[] urls = [.. app.Urls];
             int own = new Uri(urls[0]).Port == http.Connection.LocalPort ? 1 : 2;
             string findings = own == 1 ? ofFirst : ofSecond;
-            string serves = findings.Contains("stores-differ", StringComparison.Ordinal) ? "false" : "true";
             string Row(int id) =>
-                $$"""{"id":"{{id}}","name":"n{{id}}","learner":false,"term":2,"peerUrls":[],"clientUrls":["{{urls[id - 1]}}"]}""";
+                $$"""{"id":"{{id}}","name":"n{{id}}","learner":false,"term":2,"directoryId":"0","answers":true,"peerUrls":[],"clientUrls":["{{urls[id - 1]}}"]}""";
 
             string body = http.Request.Path.Value switch
             {
                 "/api/v1/findings" => $$"""{"member":"n{{own}}","cluster_id":"7","findings":[{{findings}}]}""",
                 "/api/v1/cluster" => $$"""{"quorum":true,"leader":"n1","term":2,"members":[{{Row(1)}},{{Row(2)}}]}""",
                 _ => $$"""
-                    {"problems":[],"copies":[{"kind":"member","name":"n{{own}}","revision":20,"lastWriteMs":1000,"keys":19,"term":2,
-                    "lastIndex":25,"appliedIndex":25,"times":[],"serving":{{serves}},"storeDiffers":false,"dataDirectory":"/data",
+                    {"state":{"clusterId":"7","memberId":"{{own}}","leaderId":"1","unconfirmedLeader":{{(hasQuorum ? "false" : "true")}},"stopped":false,
+                    "corruptAlarms":[],"joins":false,"forceFlag":false,"walDirectory":"","members":[{{Row(1)}},{{Row(2)}}]},
+                    "problems":[],"copies":[{"kind":"member","name":"n{{own}}","revision":20,"lastWriteMs":1000,"keys":19,"term":2,
+                    "lastIndex":25,"appliedIndex":25,"times":[],"serving":true,"storeDiffers":false,"dataDirectory":"/data",
                     "restoreArguments":""}]}
                     """,
             };
-            http.Response.StatusCode = http.Request.Path == "/readyz/linearizable_read" && !hasQuorum ? 503 : 200;
             return http.Response.WriteAsync(body, http.RequestAborted);
         });
         await app.StartAsync(TestContext.Current.CancellationToken);
@@ -196,10 +200,14 @@ public sealed class DoctorPlanTests
         return (exitCode, output.ToString());
     }
 
-    /// <summary>A survivor without a leader, whose release lists a newer backup by the names of its files.</summary>
-    private sealed class EarlierMember : IMemberRoutes
+    /// <summary>A survivor without a leader, which lists a newer backup only by the names of its files.</summary>
+    private sealed class Survivor : IMemberRoutes
     {
         public bool HasHangingPlace { get; init; }
+
+        public string Release { get; init; } = "";
+
+        public bool HasState { get; init; } = true;
 
         public int BackupReads { get; private set; }
 
@@ -209,7 +217,7 @@ public sealed class DoctorPlanTests
             {
                 Connect = _ => this,
             };
-            return (await new CopySurvey(reader).RunAsync([new Uri("http://n1:2379")])).Plan!;
+            return (await new CopySurvey(reader) { AlwaysCompares = Release.Length > 0 || !HasState }.RunAsync([new Uri("http://n1:2379")])).Plan!;
         }
 
         public Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation)
@@ -223,12 +231,12 @@ public sealed class DoctorPlanTests
             BackupReads += readsBackups ? 1 : 0;
             string copies = Copy("member", "n1", 20) + (readsBackups ? $",{Copy("backup", "chain", 50)}" : "");
             return readsBackups && HasHangingPlace ? throw new OperationCanceledException() : Task.FromResult(JsonElement.Parse($$"""
-                {"state":{"clusterId":"7","memberId":"1","leaderId":"0","stopped":false,"corruptAlarms":[],"joins":false,
-                "forceFlag":false,"walDirectory":"","members":[]},"problems":[],"copies":[{{copies}}]}
+                {"{{(HasState ? "state" : "other")}}":{"clusterId":"7","memberId":"1","leaderId":"0","unconfirmedLeader":false,"stopped":false,
+                "corruptAlarms":[],"joins":false,"forceFlag":false,"walDirectory":"","members":[]},"problems":[],"copies":[{{copies}}]}
                 """));
         }
 
-        public Task<bool> ConfirmsReadAsync() => Task.FromResult(false);
+        public Task<string> ReadReleaseAsync(CancellationToken cancellation) => Task.FromResult(Release);
 
         public void Dispose()
         {

@@ -9,19 +9,18 @@ public sealed class LinkReadinessTests
     private static readonly PeerLinkView s_silent = s_oneWay with { IsConnected = false, Failure = new DialFailure(DialOutcome.NoAnswer, "") };
 
     [Theory]
-    [InlineData("linked", true, false)]
-    [InlineData("has not called back", false, true)]
-    [InlineData("has only called", false, true)]
-    [InlineData("not yet dialed", false, true)]
-    [InlineData("rejects the certificate", false, true)]
-    [InlineData("silent", false, false)]
-    [InlineData("silent", true, true)]
-    [InlineData("port closed", true, true)]
-    [InlineData("without a name", true, false)]
-    public void A_voter_is_awaited_if_it_may_run_behind_an_old_name(string state, bool isUpgrade, bool isAwaited)
+    [InlineData("linked", false)]
+    [InlineData("has not called back", true)]
+    [InlineData("has only called", true)]
+    [InlineData("not yet dialed", true)]
+    [InlineData("rejects the certificate", true)]
+    [InlineData("silent", false)]
+    [InlineData("port closed", false)]
+    [InlineData("without a name", false)]
+    public void A_voter_is_awaited_if_it_may_run_behind_an_old_name(string state, bool isAwaited)
     {
         var rejection = new DialFailure(DialOutcome.Rejected, "") { Certificate = new ShownCertificate("", default, default) };
-        PeerLinkView leader = s_linked with { MemberId = 3, Inbound = isUpgrade ? InboundState.FromEarlierRelease : InboundState.Open };
+        PeerLinkView leader = s_linked with { MemberId = 3, Inbound = InboundState.Open };
         PeerLinkView voter = state switch
         {
             "has not called back" => s_oneWay,

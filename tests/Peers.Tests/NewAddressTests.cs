@@ -89,7 +89,7 @@ public sealed class NewAddressTests
     [Trait(Gate.Trait, Gate.Only)]
     [InlineData("behind NAT or a proxy")]
     [InlineData("a clone under another URL")]
-    [InlineData("an earlier release")]
+    [InlineData("without an origin")]
     [InlineData("another cluster")]
     public async Task The_address_of_some_callers_is_never_dialed(string caller)
     {
@@ -101,13 +101,12 @@ public sealed class NewAddressTests
         {
             "behind NAT or a proxy" => Hello() with { Origin = PeerOrigin.Of(s_otherAddress, [_url]) },
             "a clone under another URL" => Hello() with { Origin = PeerOrigin.Of(IPAddress.Loopback, [new Uri($"http://clone.test:{_url.Port}")]) },
-            "an earlier release" => Hello() with { Origin = null },
+            "without an origin" => Hello() with { Origin = null },
             _ => Hello() with { ClusterId = 9 },
         });
 
         InboundState expected = caller switch
         {
-            "an earlier release" => InboundState.FromEarlierRelease,
             "another cluster" => InboundState.None,
             _ => InboundState.Open,
         };

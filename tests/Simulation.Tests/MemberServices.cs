@@ -8,7 +8,6 @@ using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Peers;
-using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine;
 
 namespace WebEtcd.Simulation.Tests;
@@ -31,7 +30,7 @@ internal sealed class MemberServices
         var reader = new StateReader(stateMachine, runtime.FailStop, memory: null, runtime.Clock.Time) { HashesInline = true };
         Hashes = new DivergenceCheck(reader, stateMachine, runtime.Peers.Transport, runtime.Clock.Time);
         Comparison = DivergenceServices.MonitorOf(runtime, Hashes, Proposer, NullLogger<DivergenceMonitor>.Instance);
-        Reports = DivergenceServices.ReportsOf(runtime, Proposer, NodeSizes.DataDirectory);
+        Reports = DivergenceServices.ReportsOf(runtime, Proposer);
         ConsensusParts consensus = runtime.Consensus;
         Updater = new MemberUpdater(
             consensus.Tracker, consensus.Inbox, consensus.State, consensus.Reads, consensus.Updates,

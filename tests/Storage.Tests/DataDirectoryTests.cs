@@ -138,7 +138,7 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
-    public void The_first_start_with_the_guard_makes_it_durable_and_a_start_without_removes_it()
+    public void The_first_start_with_the_guard_makes_it_durable_and_a_start_without_leaves_it()
     {
         Live();
         string marker = Path.Combine(StorageWorld.Root, "member", "snap");
@@ -154,7 +154,7 @@ public sealed class DataDirectoryTests
             }
 
             disk = disk.Restart(1, CrashStyle.LoseAll);
-            Assert.Equal(isGuarded, disk.FileExists(marker));
+            Assert.True(disk.FileExists(marker));
         }
     }
 

@@ -24,7 +24,7 @@ internal static class MoveEndpoint
 
     public static void MapMove(this IEndpointRouteBuilder endpoints)
     {
-        // Pages ask this first, because members of an older version cannot take over a page.
+        // Pages ask this first, to learn whether a member serves pages.
         endpoints.MapGet(PageLinks.Move, static http =>
         {
             http.Response.StatusCode = StatusCodes.Status204NoContent;

@@ -63,7 +63,6 @@ internal sealed class TraceStory
         .GroupBy(member => member.Coverage, member => member.Id)
         .Select(same => same.Key switch
         {
-            TraceCoverage.EarlierRelease => $"{Text.NamesOf(same)} did not report, because earlier releases cannot trace.",
             TraceCoverage.Silent => $"{Text.NamesOf(same)} did not report: {_nameOf(Trace.ServingId)} got no answer.",
             _ => $"{Text.NamesOf(same)} did not report to the end, so steps may be missing.",
         })

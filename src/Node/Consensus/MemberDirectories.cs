@@ -19,15 +19,8 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<ulong, DirectoryClaim> _rejectedDirectories = new();
-    private TaskCompletionSource _nextUpgrade = NewCompletion();
 
     public DirectoryClaim Own => new(storage.Identities.Own, isLogNew && stateMachine.AppliedTerm <= MembershipEntry.FoundingTerm);
-
-    /// <summary>
-    /// Completes when a member connects that has a log, but whose directory was unknown here. That member may have been upgraded from a release that ignores
-    /// announcements of directories, so this member must announce its own directory again.
-    /// </summary>
-    public Task NextUpgrade => Volatile.Read(ref _nextUpgrade).Task;
 
     /// <summary>
     /// Whether to communicate with a member that has this data directory. When a member connects for the first time, its directory is stored durably before the
@@ -131,15 +124,8 @@ internal sealed partial class MemberDirectories(NodeStorage storage, EtcdStateMa
             storage.Remember(identities with { Others = others });
         }
 
-        if (!claim.IsNew)
-        {
-            Interlocked.Exchange(ref _nextUpgrade, NewCompletion()).TrySetResult();
-        }
-
         return claim.Id;
     }
-
-    private static TaskCompletionSource NewCompletion() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Rejected member {Member:x} {Name}: it started with another data directory than before, so it lacks writes that it has acknowledged here. 'webetcd doctor' has the next step")]
     private partial void LogRejection(ulong member, string name);

@@ -34,9 +34,6 @@ internal sealed class DivergenceReports(
     /// <summary>The members that have called since the last step. An alarm that was disarmed comes back only while its member runs.</summary>
     private readonly ConcurrentDictionary<ulong, bool> _callers = new();
 
-    /// <summary>Members of earlier releases print it in their finding.</summary>
-    public required string DataDirectory { get; init; }
-
     public static bool HasAlarm(EtcdStateMachine machine, ulong member) => machine.Alarms.Get(AlarmType.Corrupt).Any(alarm => alarm.MemberID == member);
 
     /// <summary>Returns false if the cluster has not committed the alarm.</summary>
@@ -144,7 +141,6 @@ internal sealed class DivergenceReports(
             MemberId = memberId,
             Reason = divergence.Reason ?? "",
             HasLeader = state.LeaderId != 0 && !divergence.IsDeclared,
-            DataDirectory = DataDirectory,
             Revision = copy.Revision,
             LastWriteMs = copy.LastWriteMs,
             KeyCount = copy.KeyCount,
@@ -163,7 +159,7 @@ internal sealed class DivergenceReports(
         }
         else if (_others.TryGetValue(member, out HistoryReport? last))
         {
-            // It is away, or runs an earlier release.
+            // It is away.
             Remember(new HistoryReport(last) { HasLeader = false });
         }
     }

@@ -102,10 +102,10 @@ internal sealed class TakeOverReadiness(IFollowSource source, CopyCluster cluste
         PeerAnswer<MemberCapacity> answer = await peers.AskAsync(
             member, PeerMethod.FollowCapacity, default, MemberCapacity.Parser.ParseFrom, CallTimeout, cluster.Time, cancellation);
         string name = cluster.Machine.Membership.NameOrId(member);
-        if (answer.IsEarlierRelease)
+        if (answer.LacksMethod)
         {
             // As the leader, it would leave the takeover undone or unchecked, and end leases that are renewed at the source.
-            return new Answer(Problem: $"The member {name} runs without --follow, or runs an earlier release: "
+            return new Answer(Problem: $"The member {name} runs without --follow: "
                 + "start it with the same release and --follow flags as this member");
         }
 

@@ -74,7 +74,7 @@ internal sealed record OpenedDataDirectory(
     {
         // As in etcd, "missing/../data" is "data", even if "missing" does not exist.
         DataDirectory = Path.GetFullPath(options.Storage.DataDir),
-        GuardsAgainstEtcd = options.Storage.GuardsDataDir,
+        GuardsAgainstEtcd = true,
         WalSegmentBytes = options.Storage.WalSegmentBytes ?? WebEtcd.Storage.StorageOptions.DefaultWalSegmentBytes,
         CatchUpEntries = (ulong)options.Storage.SnapshotCatchUpEntries,
         RevisionMemoryBytes = memory.Of(Ceilings.NewestValues),

@@ -115,17 +115,13 @@ internal sealed partial class HostedNode(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var context = new CallContext { Cancellation = stoppingToken };
-        Task upgrade = node.Peers.DataDirectories.NextUpgrade;
-        bool mustAnnounce = false;
         while (!stoppingToken.IsCancellationRequested && !node.Consensus.State.IsDiverged)
         {
             try
             {
-                await AnnounceAsync(context, mustAnnounce);
+                await AnnounceAsync(context);
                 announcementWait.MarkAnnounced();
-                await WaitForUpgradeOrNewLimitAsync(upgrade, stoppingToken);
-                upgrade = node.Peers.DataDirectories.NextUpgrade;
-                mustAnnounce = true;
+                await WaitForNewLimitAsync(stoppingToken);
             }
             catch (EtcdException error)
             {
@@ -140,13 +136,13 @@ internal sealed partial class HostedNode(
         }
     }
 
-    private async Task WaitForUpgradeOrNewLimitAsync(Task upgrade, CancellationToken stoppingToken)
+    private async Task WaitForNewLimitAsync(CancellationToken stoppingToken)
     {
         do
         {
-            await Task.WhenAny(upgrade, Task.Delay(LimitCheckInterval, node.Clock.Time, stoppingToken)).Unwrap();
+            await Task.Delay(LimitCheckInterval, node.Clock.Time, stoppingToken);
         }
-        while (!upgrade.IsCompleted && !announcement.HasOtherLimit(node.State.Machine.Membership.Find(node.Headers.MemberId)));
+        while (!announcement.HasOtherLimit(node.State.Machine.Membership.Find(node.Headers.MemberId)));
     }
 
     /// <summary>Hands leadership over (<see cref="StopOrder"/>), to spare the cluster an election. A failed member cannot.</summary>
@@ -180,12 +176,11 @@ internal sealed partial class HostedNode(
         await base.StopAsync(cancellationToken);
     }
 
-    /// <param name="mustAnnounce">Announce even if the member table is up to date: a member that was upgraded since may have ignored the last announcement.</param>
-    private async Task AnnounceAsync(CallContext context, bool mustAnnounce)
+    private async Task AnnounceAsync(CallContext context)
     {
         ulong memberId = node.Headers.MemberId;
         ulong directoryId = node.Peers.DataDirectories.Own.Id;
-        if (mustAnnounce || announcement.DiffersFrom(node.State.Machine.Membership.Find(memberId), directoryId))
+        if (announcement.DiffersFrom(node.State.Machine.Membership.Find(memberId), directoryId))
         {
             await proposer.AnnounceAsync(announcement.ToRequest(memberId, directoryId), context);
         }

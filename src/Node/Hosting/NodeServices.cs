@@ -290,11 +290,6 @@ internal static partial class NodeServices
         services.AddSingleton<INodeHealth, NodeHealth>();
         services.AddSingleton<ClusterService>();
         services.AddSingleton<IClusterService>(p => p.GetRequiredService<ClusterService>());
-        services.AddSingleton(p => new ClusterFeatures(
-            p.GetRequiredService<IPeerTransport>(),
-            () => p.GetRequiredService<EtcdStateMachine>().Membership.Members,
-            p.GetRequiredService<NodeIdentity>().MemberId,
-            p.GetRequiredService<TimeProvider>()));
         services.AddSingleton<KeySearch>();
         services.AddSingleton<IKeyBrowserService, KeyBrowserService>();
         services.AddSingleton<IChangeLogService, ChangeLogService>();
@@ -438,7 +433,7 @@ internal static partial class NodeServices
         services.AddSingleton(p => new MemberAnnouncement(
             options.Member.Name, UrlText.Of(options.Member.AdvertiseClientUrls), p.GetRequiredService<MemoryBudget>()));
         services.AddHostedService<HostedNode>();
-        services.AddDivergence(options);
+        services.AddDivergence();
         services.AddKeyHistory(options);
         services.AddHostedService<ExpiredLeaseRevoker>();
         services.AddHostedService<LeaseCheckpointer>();

@@ -141,6 +141,6 @@ internal sealed class DamagedProcess : IApplicant
         }
 
         JoinReason? verdict = leader.Cases.FirstOrDefault(known => known.MemberId == own.MemberId)?.Reason;
-        return new JoinOutcome.Wait(leader.Release.Length == 0 ? RepairReasons.OldLeader(own) : verdict ?? RepairReasons.Reporting);
+        return new JoinOutcome.Wait(verdict ?? RepairReasons.Reporting);
     }
 }

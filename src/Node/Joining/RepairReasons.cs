@@ -22,9 +22,6 @@ internal static class RepairReasons
     /// <summary>Puts the damage before the reason why its member waits.</summary>
     public static JoinReason WithDamage(string damage, JoinReason reason) => new(reason) { Cause = $"{Describe(damage)} {reason.Cause}" };
 
-    public static JoinReason OldLeader(JoinStanding own) => JoinReasons.Of(
-        "The leader runs a release that does not replace damaged members.", $"Upgrade the other members. {ByHand(own.MemberId)}");
-
     public static JoinReason ForcedOut(string directory) => JoinReasons.Of(
         "Another member was started with --force-new-cluster and has removed this one, "
             + "so this data may have writes that the cluster lacks.",

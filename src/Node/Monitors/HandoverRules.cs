@@ -34,11 +34,6 @@ internal class HandoverRules(bool isOn)
 
     private const int MinSyncs = 5;
 
-    /// <summary>
-    /// Syncs that a member of an older release must have reported: such a member reports its last 1024 syncs instead of its latest syncs.
-    /// </summary>
-    private const int MinSyncsOfOlderRelease = 100;
-
     /// <summary>A sync, or a round trip to a quorum, is slow from this duration on.</summary>
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(50);
 
@@ -175,16 +170,8 @@ internal class HandoverRules(bool isOn)
         return sync < Slow && storage.RunningSync < Slow && storage.Damage.Length == 0 && !member.Raft.IsHeldByDisk;
     }
 
-    /// <summary>
-    /// The current duration of a member's log syncs; null if unknown. An older release reports only its last 1024 syncs.
-    /// Their 99th percentile is used, since it rises after a dozen slow syncs.
-    /// </summary>
-    private static TimeSpan? TypicalSync(MemberView member) => member.Storage switch
-    {
-        { RecentSyncCount: >= MinSyncs } storage => storage.RecentSyncLatency.P50,
-        { RecentSyncCount: 0, SyncCount: >= MinSyncsOfOlderRelease } storage => storage.SyncLatency.P99,
-        _ => null,
-    };
+    /// <summary>The current duration of a member's log syncs; null if unknown.</summary>
+    private static TimeSpan? TypicalSync(MemberView member) => member.Storage.RecentSyncCount >= MinSyncs ? member.Storage.RecentSyncLatency.P50 : null;
 
     /// <summary>
     /// Writes do not wait for a slow disk of the leader. But the whole cluster would when the leader reaches the limit of its lead, or changes

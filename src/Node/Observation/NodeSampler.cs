@@ -116,6 +116,7 @@ internal sealed class NodeSampler(
         QueuedMessages = link.QueuedMessages,
         IsPortClosed = link.Failure is { Outcome: DialOutcome.PortClosed },
         Rejection = link.Failure is { Outcome: DialOutcome.Rejected } failure ? failure.Reason : "",
+        IsReleaseTooOld = link.Failure is { IsReleaseTooOld: true },
         SnapshotsInARow = link.SnapshotSeries?.Count ?? 0,
         SnapshotFailure = link.SnapshotSeries?.LastFailure ?? "",
         Transfer = link.Transfer,

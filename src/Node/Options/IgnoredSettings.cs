@@ -18,7 +18,7 @@ internal sealed class IgnoredSettings(List<string> errors, List<string> warnings
 
     private static readonly string[] SafetyOutsideOfSections =
     [
-        DataDir, "wal-dir", "guard-data-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
+        DataDir, "wal-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
         "join", "follow", "dashboard", "ui-mask-prefix", "follow-read-only",
     ];
 

@@ -108,9 +108,6 @@ internal sealed class StorageOptions
     /// <summary>Directory of the write-ahead log; null to leave the log where it is.</summary>
     public string? WalDir { get; set; }
 
-    /// <summary>Whether the data directory has marker files that keep etcd from starting on it.</summary>
-    public bool GuardsDataDir { get; set; }
-
     /// <summary>Time between two passes over the data on disk; zero for none.</summary>
     public TimeSpan VerifyInterval { get; set; }
 

@@ -132,12 +132,6 @@ internal static class ServerFlags
             (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
         yield return new(
             Section,
-            "guard-data-dir",
-            "true",
-            "Keep etcd from starting on the data directory, where it would delete the WAL. false removes the marker files.",
-            (o, v) => o.Storage.GuardsDataDir = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(
-            Section,
             "verify-every",
             "24h",
             "Interval between disk scrubs, which detect corruption early. 0 disables scheduled scrubs; unscheduled ones still run.",

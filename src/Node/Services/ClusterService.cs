@@ -118,16 +118,9 @@ internal sealed partial class ClusterService(
         }
 
         await CheckAsync(() => stateMachine.Membership.Check(change), context);
-        if (await updater.TryUpdateAsync(change, context.Cancellation) is { } updated)
-        {
-            headers.Fill(updated.Header);
-            return updated;
-        }
-
-        // The leader runs an earlier release, and cannot report a refusal.
-        await CatchUpForUpdateAsync(change, context.Cancellation);
-        await CheckAsync(() => stateMachine.Membership.Check(change) ?? updates.FindRefusal(change), context);
-        return await ChangeAsync<MemberUpdateResponse>(change, ConfChangeType.UpdateNode, static response => response.Header, context);
+        MemberUpdateResponse updated = await updater.UpdateAsync(change, context.Cancellation);
+        headers.Fill(updated.Header);
+        return updated;
     }
 
     public async ValueTask<MemberPromoteResponse> MemberPromoteAsync(MemberPromoteRequest request, CallContext context)

@@ -72,7 +72,7 @@ internal sealed class LeadershipTransfer(
     }
 
     /// <summary>
-    /// Asks the leader of two voters whether it hands over before it is removed. An earlier release cannot decline. False without an
+    /// Asks the leader of two voters whether it hands over before it is removed. False without an
     /// answer: the leader then decides when the removal is forwarded to it.
     /// </summary>
     public async Task<bool> DoesLeaderHandOverAsync(ulong leaderId, CancellationToken cancellation)
@@ -80,7 +80,7 @@ internal sealed class LeadershipTransfer(
         var timeout = TimeSpan.FromMilliseconds(timeoutMs);
         PeerAnswer<byte[]> answer = await peers.AskAsync(
             leaderId, PeerMethod.RemovalHandover, request: default, static bytes => bytes.ToArray(), timeout, clock.Time, cancellation);
-        return answer.IsEarlierRelease || answer.Value is [not 0, ..];
+        return answer.Value is [not 0, ..];
     }
 
     /// <summary>Transfers leadership to the voter that is connected longest, if this member leads. For a member that is about to stop; never throws.</summary>

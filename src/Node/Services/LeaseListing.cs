@@ -24,7 +24,7 @@ internal static class LeaseListing
         return readsPrefix ? null : machine.CheckLeaseListPermissions(caller);
     }
 
-    /// <summary>Falls back to the order of the IDs if the leader does not answer, or runs an earlier release.</summary>
+    /// <summary>Falls back to the order of the IDs if the leader does not answer.</summary>
     public static async ValueTask<LeasePage> ListAsync(
         Lessor leases, LeaderCalls leaderCalls, LeaseQuery query, TimeProvider time, CancellationToken cancellation)
     {

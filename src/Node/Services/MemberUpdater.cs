@@ -28,9 +28,8 @@ internal sealed class MemberUpdater(
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Returns null if the leader runs an earlier release. Nothing was changed then.</summary>
     /// <exception cref="EtcdException">The update is refused, or its outcome is not known in time.</exception>
-    public async Task<MemberUpdateResponse?> TryUpdateAsync(MembershipChange change, CancellationToken cancellation)
+    public async Task<MemberUpdateResponse> UpdateAsync(MembershipChange change, CancellationToken cancellation)
     {
         // This proposal is never posted. It ends when this member applies the leader's entry, or with the request timeout.
         Proposal own = tracker.RegisterChange(change, ConfChangeType.UpdateNode, cancellation);
@@ -48,8 +47,8 @@ internal sealed class MemberUpdater(
                 await Task.WhenAny(applied, Task.Delay(TimeSpan.FromMilliseconds(reads.ElectionTimeoutMs), clock.Time, ended.Token));
             }
 
-            ApplyResult? result = tracker.Take(own.Id) is null && answer is not { Error: null } ? await applied : answer;
-            return result?.Error is { } error ? throw new EtcdException(error) : (MemberUpdateResponse?)result?.Response;
+            ApplyResult result = tracker.Take(own.Id) is null && answer is not { Error: null } ? await applied : answer!.Value;
+            return result.Error is { } error ? throw new EtcdException(error) : (MemberUpdateResponse)result.Response!;
         }
         finally
         {
@@ -75,7 +74,7 @@ internal sealed class MemberUpdater(
         error == EtcdErrors.TimeoutDueToConnectionLost || error == EtcdErrors.Timeout || error == EtcdErrors.Stopped;
 
     /// <summary>
-    /// Returns the final answer. It is null if the leader lacks the call, and if the proposal has ended. A refusal says that nothing has
+    /// Returns the final answer. It is null if the proposal has ended. A refusal says that nothing has
     /// changed, so none is final after a call that was sent and not answered.
     /// </summary>
     private async Task<ApplyResult?> RepeatAsync(MembershipChange change, Proposal own, CancellationToken cancellation)
@@ -106,7 +105,7 @@ internal sealed class MemberUpdater(
                 }
                 else if (answer.Error is null || doubtfulFrom is null)
                 {
-                    return answer.Error?.Code == StatusCode.Unimplemented ? null : answer;
+                    return answer;
                 }
             }
 

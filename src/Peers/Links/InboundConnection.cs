@@ -196,7 +196,7 @@ internal sealed class InboundHandshake(PeerContext context, LogDeduplicator<ulon
             return null;
         }
 
-        HelloCode code = new HelloValidator(context.Self, context.Handler).Validate(hello);
+        HelloCode code = new HelloValidator(context.Self, context.Handler, context.Options.Release).Validate(hello);
         SendAnswer(connection, code);
         if (code == HelloCode.Ok)
         {
@@ -207,7 +207,7 @@ internal sealed class InboundHandshake(PeerContext context, LogDeduplicator<ulon
         context.Handler.ReportSought(new PeerIdentity(hello.ClusterId, hello.To));
 
         // If the peer was rejected because of its data directory, the node has already logged the reason.
-        string reason = new HelloValidator(context.Self, context.Handler).Explain(code, hello);
+        string reason = new HelloValidator(context.Self, context.Handler, context.Options.Release).Explain(code, hello);
         if (code != HelloCode.OtherDirectory && loggedRejections.IsNew(hello.From, reason))
         {
             PeerLog.Refused(context.Logger, hello.From, remote, reason);

@@ -40,12 +40,7 @@ internal sealed class PeerLink
         HasName = _urls.Current is { } url && PeerRoute.HasName(url),
         Location = _route.Location,
         InboundUrls = _route.Arrival?.UrlFacts ?? HelloUrls.None,
-        Inbound = _route.Arrival switch
-        {
-            null => InboundState.None,
-            { Origin: null } => InboundState.FromEarlierRelease,
-            _ => InboundState.Open,
-        },
+        Inbound = _route.Arrival is null ? InboundState.None : InboundState.Open,
     };
 
     public void Start() => _raft.Start();

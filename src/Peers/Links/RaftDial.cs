@@ -53,6 +53,14 @@ internal sealed class RaftDial(ulong peer, PeerUrls urls, PeerRoute route, PeerC
             refusal = HelloValidator.RefusalOf(e.Answer);
             LogRejection(Url, e);
         }
+        catch (OldReleaseException e)
+        {
+            failure = new DialFailure(DialOutcome.Rejected, e.Message) { IsReleaseTooOld = true };
+            if (_loggedErrors.IsNew(peer, e.Message))
+            {
+                PeerLog.ReleaseTooOld(context.Logger, peer, UrlText.Of(Url), $"{e.Message}. {MemberReleases.Step}");
+            }
+        }
         catch (OtherDirectoryException e)
         {
             // The node has logged the reason.

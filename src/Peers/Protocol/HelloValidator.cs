@@ -1,10 +1,12 @@
+using WebEtcd.Shared.Values;
+
 namespace WebEtcd.Peers.Protocol;
 
 /// <summary>
 /// Decides which processes may connect. Accepts members that are not in the member list, because the entry that adds them may not have arrived yet. Rejects
-/// removed members.
+/// removed members, and those of a release that is too old.
 /// </summary>
-internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
+internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler, string release)
 {
     public HelloCode Validate(PeerHello hello)
     {
@@ -32,6 +34,11 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         if (handler.IsRemoved(hello.From))
         {
             return handler.IsForcedOut(hello.From) ? HelloCode.ForcedOut : HelloCode.Removed;
+        }
+
+        if (MemberReleases.IsTooOld(hello.Software, release))
+        {
+            return HelloCode.ReleaseTooOld;
         }
 
         return handler.Admit(hello.From, hello.Directory) ? HelloCode.Ok : HelloCode.OtherDirectory;
@@ -68,6 +75,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         HelloCode.ForcedOut => "it was started with --force-new-cluster, and continues without this member",
         HelloCode.OtherDirectory => $"this member, {hello.From:x}, had another data directory before",
         HelloCode.UnknownVersion => $"it ({answer.Software}) uses protocol version {answer.Version}, this member {hello.Version}",
+        HelloCode.ReleaseTooOld => $"it runs release {answer.Software}, for which {hello.Software} is too old. Start this member with that release",
         _ => $"it sent the unknown answer {(byte)answer.Code}",
     };
 
@@ -80,6 +88,7 @@ internal sealed class HelloValidator(PeerIdentity self, IPeerHandler handler)
         HelloCode.ForcedOut => "this member has removed it with --force-new-cluster, and it still runs with its old data",
         HelloCode.OtherDirectory => "it had another data directory before",
         HelloCode.UnknownVersion => $"it ({hello.Software}) uses protocol version {hello.Version}, this member {PeerProtocol.Version}",
+        HelloCode.ReleaseTooOld => $"{MemberReleases.Explain(hello.Software, release)}. {MemberReleases.Step}",
         _ => code.ToString(),
     };
 

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using WebEtcd.Shared.Foundation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Peers.Protocol;
 
@@ -106,6 +107,12 @@ internal sealed class PeerDialer(PeerTransportOptions options, IPeerStreamFactor
         if (answer.Code != HelloCode.Ok)
         {
             throw new PeerRefusedException(answer, HelloValidator.Explain(answer, hello));
+        }
+
+        // A process that is no member must see old members too. Otherwise it could force a new cluster beside them.
+        if (hello.From != 0 && MemberReleases.IsTooOld(answer.Software, hello.Software))
+        {
+            throw new OldReleaseException(MemberReleases.Explain(answer.Software, hello.Software));
         }
 
         reader.MaxPayload = maxPayload;

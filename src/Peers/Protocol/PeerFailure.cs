@@ -20,3 +20,6 @@ internal sealed class PeerRefusedException(HelloAnswer answer, string reason) : 
 
 /// <summary>The member has another data directory than before, so nothing is exchanged with it.</summary>
 internal sealed class OtherDirectoryException(ulong memberId) : IOException($"member {memberId:x} had another data directory before");
+
+/// <summary>The member runs a release that is too old, so nothing is exchanged with it.</summary>
+internal sealed class OldReleaseException(string reason) : IOException(reason);

@@ -11,7 +11,7 @@ namespace WebEtcd.Peers.Protocol;
 /// <param name="ClusterId">0 for a process that is not a member yet.</param>
 /// <param name="From">Member id of the sender; 0 for a process that is not a member yet.</param>
 /// <param name="To">Member id of the intended receiver; 0 for any.</param>
-/// <param name="Software">Release of the sender, for logs.</param>
+/// <param name="Software">Release of the sender.</param>
 internal sealed record PeerHello(ushort Version, ChannelKind Channel, ulong ClusterId, ulong From, ulong To, string Software)
 {
     private const int FixedBytes = 2 + 1 + 8 + 8 + 8 + 1;
@@ -192,6 +192,9 @@ internal enum HelloCode : byte
 
     /// <summary>This member has removed the connecting one with --force-new-cluster. That one does not stop, since it may still have a quorum.</summary>
     ForcedOut = 6,
+
+    /// <summary>The connecting member runs a release before <see cref="MemberReleases.Oldest"/>.</summary>
+    ReleaseTooOld = 7,
 }
 
 /// <summary>Purpose of a connection between members.</summary>
@@ -208,7 +211,7 @@ internal enum ChannelKind : byte
 }
 
 /// <summary>
-/// The data directory in a hello and its answer: the directory's id (u64), and 1 if the directory is new (u8). Older releases neither send nor read this field.
+/// The data directory in a hello and its answer: the directory's id (u64), and 1 if the directory is new (u8).
 /// </summary>
 internal static class DirectoryField
 {
@@ -225,7 +228,7 @@ internal static class DirectoryField
 }
 
 /// <summary>
-/// The texts that follow the directory, each after its length (u8). Empty texts at the end are left out. Older releases ignore those that they do not know.
+/// The texts that follow the directory, each after its length (u8). Empty texts at the end are left out. A reader ignores those that it does not know.
 /// </summary>
 internal static class TextFields
 {
@@ -261,7 +264,7 @@ internal static class TextFields
 /// <summary>Constants of the protocol between members.</summary>
 internal static class PeerProtocol
 {
-    /// <summary>Protocol version of this release. Increase it for a change that older releases cannot read.</summary>
+    /// <summary>Members require the same number, so raising it would prevent a rolling upgrade.</summary>
     public const ushort Version = 1;
 
     /// <summary>Largest frame of the handshake in bytes.</summary>

@@ -14,7 +14,7 @@ public sealed record MemberAddress(Uri Url, string? Name = null, bool GetsPasswo
 /// <param name="Reason">Why there is no copy, without a full stop.</param>
 public sealed record MemberReply(MemberAddress Address, string Name, CopyListing Listing, Absence? Absence = null, string Reason = "")
 {
-    /// <summary>The peer URLs of a process that waits. Empty for an earlier release.</summary>
+    /// <summary>The peer URLs of a process that waits.</summary>
     public IReadOnlyList<string> PeerUrls { get; init; } = [];
 
     public DataCopy? Own => Absence is null ? Listing.Copies[0] : null;

@@ -6,11 +6,6 @@ namespace WebEtcd.Shared.Copies;
 /// <param name="Members">The members by this copy's own history.</param>
 public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<KnownMember> Members)
 {
-    /// <summary>
-    /// In <see cref="Alarms"/>, for a release that does not say whom its alarm names, and knows of no member that has stopped.
-    /// </summary>
-    public const ulong UnnamedMember = ulong.MaxValue;
-
     /// <summary>The state of a backup.</summary>
     public static MemberState None { get; } = new(0, 0, []);
 
@@ -25,8 +20,8 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
 
     public bool HasUnconfirmedLeader => UnconfirmedLeaderId != 0;
 
-    /// <summary>Whether the member has stopped serving because it has another history; null if its release does not say.</summary>
-    public bool? HasStopped { get; init; } = false;
+    /// <summary>Whether the member has stopped serving because it has another history.</summary>
+    public bool HasStopped { get; init; }
 
     /// <summary>The members that a CORRUPT alarm names, without the <see cref="Fence"/>. The ID 0 stands for all members.</summary>
     public IReadOnlyList<ulong> Alarms { get; init; } = [];
@@ -77,6 +72,4 @@ public sealed record MemberState(ulong ClusterId, ulong MemberId, IReadOnlyList<
     public MemberState WithMembers(IEnumerable<KnownMember> members) => this with { Members = [.. members], RecordedMembers = RecordedMembers };
 
     public MemberState WithoutConfirmation() => this with { LeaderId = 0, UnconfirmedLeaderId = LeaderId };
-
-    public bool MayHaveAlarmFor(ulong memberId) => Alarms.Contains(memberId) || Alarms.Contains(UnnamedMember);
 }

@@ -83,7 +83,7 @@ internal sealed class RecoveryOptions
 
         IReadOnlyList<ulong> alarms = _kept.State.Alarms;
         bool IsAlarmedAndUnread(Place place) =>
-            place.Absence is Absence.Silent or Absence.Unread && RowOf(place) is { } row && _kept.State.MayHaveAlarmFor(row.Id);
+            place.Absence is Absence.Silent or Absence.Unread && RowOf(place) is { } row && _kept.State.Alarms.Contains(row.Id);
 
         Place[] differing = [.. _places.Where(place => place.Copy is { } copy ? !CanStay(copy) : IsAlarmedAndUnread(place))];
         if (differing.Length == 0)
@@ -293,7 +293,7 @@ internal sealed class RecoveryOptions
     private bool IsKept(DataCopy copy) => ReferenceEquals(copy, _kept);
 
     /// <summary>Whether a member can go on with its data beside the kept copy.</summary>
-    private bool CanStay(DataCopy copy) => copy.State.HasStopped == false
+    private bool CanStay(DataCopy copy) => !copy.State.HasStopped
         && RecoveryRules.IsMemberOf(copy, _kept)
         && !RecoveryRules.HasLeft(copy, _kept)
         && (IsKept(copy) || CopyRules.Contains(_kept, copy) || RecoveryRules.IsOnlyBehind(copy, _kept));

@@ -17,7 +17,7 @@ public static class RecoveryRules
 
         facts = facts with
         {
-            Copies = [.. facts.Copies.Select(copy => WithAlarms(WithDoubtOfLeader(copy, facts.Copies), facts.Copies))],
+            Copies = [.. facts.Copies.Select(copy => WithAlarms(WithDoubtOfLeader(copy, facts.Copies)))],
             Faults = [.. facts.Faults.Where(fault => !IsRefuted(fault, facts.Copies))],
         };
         CopyChoice comparison = CopyRules.Choose([.. facts.Copies.Where(copy => !UnfinishedRestore.IsRestored(copy, facts))]);
@@ -51,7 +51,7 @@ public static class RecoveryRules
             return plan with { Kind = PlanKind.FindOut, Options = [], Refused = refused };
         }
 
-        // A voter soon forgets a lost leader, so one that still names it may only be slow. A learner of an earlier release never forgets.
+        // A voter soon forgets a lost leader, so one that still names it may only be slow. A learner has no vote.
         DataCopy[] unconfirmed = plan.IsHarmless
             ? []
             : [.. facts.Copies.Where(copy => copy.State is { HasUnconfirmedLeader: true, Own.IsLearner: false })];
@@ -152,25 +152,10 @@ public static class RecoveryRules
             ? copy with { IsServing = false, State = copy.State.WithoutConfirmation() }
             : copy;
 
-    /// <summary>Adds to a copy what only the alarms say about it.</summary>
-    private static DataCopy WithAlarms(DataCopy copy, IReadOnlyList<DataCopy> copies)
-    {
-        MemberState state = copy.State;
-        if (state.Members.Count > 1 && state.Alarms.Contains(0UL))
-        {
-            return copy with { StoreDiffers = true, State = state with { HasStopped = true } };
-        }
-
-        if (state.HasStopped is not null)
-        {
-            return copy;
-        }
-
-        DataCopy? witness =
-            copies.FirstOrDefault(other => other.State is { LeaderId: not 0, HasStopped: false } && IsMemberOf(copy, other));
-        bool isCleared = witness is { State.Alarms.Count: > 0 } && !witness.State.MayHaveAlarmFor(state.MemberId);
-        return copy with { State = state with { HasStopped = !isCleared } };
-    }
+    /// <summary>An alarm for all members stops each of them.</summary>
+    private static DataCopy WithAlarms(DataCopy copy) => copy.State.Members.Count > 1 && copy.State.Alarms.Contains(0UL)
+        ? copy with { StoreDiffers = true, State = copy.State with { HasStopped = true } }
+        : copy;
 
     /// <summary>For the data of a removed member, an intact copy that has the same writes and can go on with them.</summary>
     private static DataCopy? FindSubstitute(DataCopy removed, RecoveryFacts facts)

@@ -30,10 +30,15 @@ internal static class MemberChecks
         }
         else
         {
-            foreach (MemberView member in missing)
+            foreach (MemberView member in missing.Where(member => RefusalOfRelease(view, member) is null))
             {
                 yield return MissingMember(view, member, now, quorum);
             }
+        }
+
+        foreach (Finding refusal in view.Members.Select(member => RefusalOfRelease(view, member)).OfType<Finding>())
+        {
+            yield return refusal;
         }
 
         foreach (Finding difference in FindDifferences([.. view.Members.Where(member => member.Reachable)]))
@@ -41,6 +46,17 @@ internal static class MemberChecks
             yield return difference;
         }
     }
+
+    private static Finding? RefusalOfRelease(ClusterView view, MemberView member) =>
+        MissingMemberSteps.OwnLinkTo(view, member) is not { IsReleaseTooOld: true } link ? null : new Finding(
+            FindingLevel.Error,
+            FindingCodes.MemberReleaseTooOld,
+            $"{member.NameOrId()} runs a release that is too old",
+            $"This node refuses {member.NameOrId()}: {link.Rejection}.",
+            $"{MemberReleases.Step} It keeps its data.")
+        {
+            Subject = member.NameOrId(),
+        };
 
     private static bool HasLeader(ClusterView view) =>
         view.Members.Any(member => member.Reachable && (member.Raft.Role == "leader" || (member.MemberId == view.ServingMemberId && member.Raft.LeaderId != 0)));

@@ -37,6 +37,8 @@ internal sealed class MissingMemberSteps
 
     private bool AreAllPortsClosed => _silent.TrueForAll(IsPortClosed);
 
+    public static LinkView? OwnLinkTo(ClusterView view, MemberView other) => view.FindServing() is { } serving ? LinkOf(serving, other) : null;
+
     /// <summary>The one action to begin with. Only a member whose port is closed, and whose data may be intact, is told to start.</summary>
     public string First()
     {
@@ -118,6 +120,12 @@ internal sealed class MissingMemberSteps
                     + "See the finding about that damage for the next step.");
         }
 
+        if (OwnLinkTo(view, missing) is { IsReleaseTooOld: true })
+        {
+            string upgrade = $"Stop {name}, and start it with this release.";
+            return new Step(upgrade, $"{name} is running, but its release is too old. {upgrade}");
+        }
+
         if (OwnLinkTo(view, missing) is { Rejection: { Length: > 0 } rejection })
         {
             return new Step(
@@ -146,8 +154,6 @@ internal sealed class MissingMemberSteps
 
     private static bool IsInContact(MemberView member, MemberView other) =>
         member.Reachable && LinkOf(member, other) is { IsConnected: true, LastHeard: { } heardAt } && member.ObservedAt - heardAt < MaxSilence;
-
-    private static LinkView? OwnLinkTo(ClusterView view, MemberView other) => view.FindServing() is { } serving ? LinkOf(serving, other) : null;
 
     private static LinkView? LinkOf(MemberView member, MemberView other) => member.Links.FirstOrDefault(link => link.MemberId == other.MemberId);
 

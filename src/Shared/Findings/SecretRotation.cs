@@ -92,13 +92,11 @@ public sealed record SecretRotation(RotationState State, string Title, string Ca
             .. holders.GroupBy(member => member.Secret.WithdrawalDigest)
                 .Select(same => $"{same.First().Secret.Withdrawals} on {ClusterFindings.NamesOf(same)}"),
         ];
-        MemberView[] earlier = [.. holders.Where(member => !member.Secret.KnowsWithdrawals)];
         return sides.Length < 2 ? null : new SecretRotation(
             RotationState.WithdrawalMissing,
             "A member still accepts a withdrawn certificate",
             $"The members' secret files have different revocations: {string.Join("; ", sides)}.",
-            (earlier.Length > 0 ? $"Upgrade {ClusterFindings.NamesOf(earlier)}, because earlier releases ignore revocations. " : "")
-                + "Find the secret.pem for which 'webetcd tls list' shows all revocations, and copy it to all members. "
+            "Find the secret.pem for which 'webetcd tls list' shows all revocations, and copy it to all members. "
                 + "No restart is needed for that.");
     }
 

@@ -548,11 +548,15 @@ public sealed record LinkView
     [FieldNumber(10)]
     public string SnapshotFailure { get; init; } = "";
 
-    /// <summary>The snapshot that is on its way to the other member, or else the last one; null for none, and for releases that do not report it.</summary>
+    /// <summary>Whether the <see cref="Rejection"/> is that the other member's release is too old.</summary>
+    [FieldNumber(11)]
+    public bool IsReleaseTooOld { get; init; }
+
+    /// <summary>The snapshot that is on its way to the other member, or else the last one; null for none.</summary>
     [FieldNumber(20)]
     public TransferView? Transfer { get; init; }
 
-    /// <summary>How many of the latest pings on the present connection the next two figures cover; 0 for releases that do not report them.</summary>
+    /// <summary>How many of the latest pings on the present connection the next two figures cover.</summary>
     [FieldNumber(30)]
     public int Pings { get; init; }
 

@@ -51,7 +51,6 @@ public enum TraceCoverage
     /// <summary>Its recording ended early.</summary>
     Partial,
     Silent,
-    EarlierRelease,
 
     /// <summary>It has not answered the last call for its events, and is asked again until the deadline.</summary>
     Overdue,

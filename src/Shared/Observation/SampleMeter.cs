@@ -48,7 +48,7 @@ public sealed class SampleMeter
             NewFailures = before is null ? double.NaN : Math.Max(0, member.Raft.ProposalsFailed - before.Raft.ProposalsFailed),
             SnapshotMs = SnapshotMsOf(before?.Storage.Wal, member.Storage.Wal),
         };
-        return member.Traffic.Totals is null ? WithWindows(sample, before, member) : WithTotals(sample, before, member);
+        return WithTotals(sample, before, member);
     }
 
     private static TimeSpan? LengthOf(MemberView? before, MemberView after) => after.Traffic.Totals?.Uptime - before?.Traffic.Totals?.Uptime;
@@ -77,7 +77,7 @@ public sealed class SampleMeter
     /// <summary>The rates are unknown for the first report of a member, and for a report that the last sample has used already.</summary>
     private static MemberSample WithTotals(MemberSample sample, MemberView? previous, MemberView member)
     {
-        TotalsView after = member.Traffic.Totals!;
+        TotalsView after = member.Traffic.Totals ?? new TotalsView();
         TotalsView before = previous?.Traffic.Totals is { } totals && totals.Uptime < after.Uptime ? totals : after;
         TimeSpan length = after.Uptime - before.Uptime;
         double seconds = length > TimeSpan.Zero ? length.TotalSeconds : double.NaN;
@@ -103,33 +103,6 @@ public sealed class SampleMeter
             WatchEventsPerSecond = (after.WatchEvents - before.WatchEvents) / seconds,
             CpuPercent = (after.Cpu - before.Cpu).TotalSeconds / seconds * 100,
             WalBytesPerSecond = (member.Storage.Wal?.WrittenBytes - previous?.Storage.Wal?.WrittenBytes) / seconds ?? double.NaN,
-        };
-    }
-
-    /// <summary>A member of an earlier release reports only rates and quantiles of its last seconds.</summary>
-    private static MemberSample WithWindows(MemberSample sample, MemberView? before, MemberView member)
-    {
-        TrafficView traffic = member.Traffic;
-
-        // An idle member reports its last syncs for a minute.
-        LatencyView syncs = member.Storage.SyncCount > before?.Storage.SyncCount ? member.Storage.RecentSyncLatency : LatencyView.None;
-        return sample with
-        {
-            PutsPerSecond = traffic.PutsPerSecond,
-            RangesPerSecond = traffic.RangesPerSecond,
-            TxnsPerSecond = traffic.TxnsPerSecond,
-            WatchEventsPerSecond = traffic.WatchEventsPerSecond,
-            PutP50Ms = traffic.PutLatency.P50.TotalMilliseconds,
-            PutP99Ms = traffic.PutLatency.P99.TotalMilliseconds,
-            RangeP50Ms = traffic.RangeLatency.P50.TotalMilliseconds,
-            RangeP99Ms = traffic.RangeLatency.P99.TotalMilliseconds,
-            TxnP50Ms = traffic.TxnLatency.P50.TotalMilliseconds,
-            TxnP99Ms = traffic.TxnLatency.P99.TotalMilliseconds,
-            SyncP50Ms = syncs.P50.TotalMilliseconds,
-            SyncP99Ms = syncs.P99.TotalMilliseconds,
-            ApplyP99Ms = traffic.ApplyLatency.P99.TotalMilliseconds,
-            CpuPercent = traffic.CpuPercent,
-            WalBytesPerSecond = double.NaN,
         };
     }
 

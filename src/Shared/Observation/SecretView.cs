@@ -19,7 +19,7 @@ public sealed record SecretView
     [FieldNumber(4)]
     public bool AcceptsOtherCertificates { get; init; }
 
-    /// <summary>False for earlier releases, which accept withdrawn certificates, and report none of the next four values.</summary>
+    /// <summary>True for a member with a secret file. The previous release reads the next four values only with it.</summary>
     [FieldNumber(5)]
     public bool KnowsWithdrawals { get; init; }
 

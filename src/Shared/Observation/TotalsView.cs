@@ -33,7 +33,7 @@ public sealed record TotalsView
     [FieldNumber(8)]
     public TimeSpan Cpu { get; init; }
 
-    /// <summary>The read-only part of <see cref="Txns"/>; empty if the member's release does not report it.</summary>
+    /// <summary>The read-only part of <see cref="Txns"/>.</summary>
     [FieldNumber(9)]
     public IReadOnlyList<int> ReadTxns { get; init; } = [];
 

@@ -36,9 +36,5 @@ public sealed record MemberLog(ulong MemberId, MemberLogState State, int Matchin
 public enum MemberLogState
 {
     Read,
-
-    /// <summary>The member has an older release, which does not send its log.</summary>
-    TooOld,
-
     Unreachable,
 }

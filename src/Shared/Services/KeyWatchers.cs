@@ -134,12 +134,4 @@ public sealed record WatchingClient(ulong MemberId, string MemberName, long Stre
 
 /// <summary>A member whose watchers are not known.</summary>
 /// <param name="Name">The member's name, or its ID in hexadecimal digits if it has never started.</param>
-public sealed record UnknownMember(ulong MemberId, string Name, UnknownReason Reason);
-
-public enum UnknownReason
-{
-    NoAnswer,
-
-    /// <summary>The member runs a release that cannot list its watchers for other members.</summary>
-    EarlierRelease,
-}
+public sealed record UnknownMember(ulong MemberId, string Name);

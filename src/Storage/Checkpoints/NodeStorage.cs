@@ -77,10 +77,6 @@ public sealed partial class NodeStorage : IDisposable
         {
             EtcdGuard.Place(disk, layout);
         }
-        else
-        {
-            EtcdGuard.Remove(disk, layout);
-        }
 
         int storeNumber = meta?.StoreNumber ?? 1;
         string store = layout.StorePath(storeNumber);

@@ -4,7 +4,7 @@ namespace WebEtcd.Storage.DataDirectory;
 
 /// <summary>
 /// Marker files on which etcd fails before it changes anything. Without them etcd finds no log of its own, founds an empty cluster, and
-/// deletes the directory of our log. Earlier releases refuse a directory with the markers, so they can be removed again.
+/// deletes the directory of our log.
 /// </summary>
 internal static class EtcdGuard
 {
@@ -24,7 +24,6 @@ internal static class EtcdGuard
         """
         This directory holds data of WebEtcd, which etcd cannot read and would delete. This file keeps etcd from starting here.
         To move to etcd, save a backup from WebEtcd, and restore it into another directory with etcdutl.
-        To go back to WebEtcd 0.26.12260431 or earlier, delete this file, or start the newer WebEtcd once with --guard-data-dir=false.
 
         """u8;
 
@@ -45,12 +44,6 @@ internal static class EtcdGuard
         }
     }
 
-    internal static void Remove(IDisk disk, DirectoryLayout layout)
-    {
-        Delete(disk, layout.Member, MarkerName);
-        Delete(disk, layout.Wal, LogMarkerName);
-    }
-
     private static void Create(LatchedDisk disk, string directory, string name)
     {
         string path = Path.Combine(directory, name);
@@ -67,15 +60,5 @@ internal static class EtcdGuard
         }
 
         disk.SyncDirectory(directory);
-    }
-
-    private static void Delete(IDisk disk, string directory, string name)
-    {
-        string path = Path.Combine(directory, name);
-        if (disk.FileExists(path))
-        {
-            disk.Delete(path);
-            disk.SyncDirectory(directory);
-        }
     }
 }

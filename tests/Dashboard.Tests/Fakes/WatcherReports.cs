@@ -19,7 +19,7 @@ internal static class WatcherReports
         new(query.Revision, Reading(query, 11), []) { Programs = [Shop(query)], ByMember = ByMember(query, new WatcherCounts()) };
 
     public static KeyWatchersReport WithSilentMember(this KeyWatchersReport report) =>
-        report with { UnknownMembers = [new UnknownMember(3, "infra2", UnknownReason.NoAnswer)] };
+        report with { UnknownMembers = [new UnknownMember(3, "infra2")] };
 
     private static KeyWatchersReport Of(KeyWatchersQuery query, WatcherCounts billing)
     {

@@ -81,6 +81,17 @@ internal sealed class DashboardContext : BunitContext
         this.AddAuthorization();
     }
 
+    /// <summary>A rate needs two samples.</summary>
+    public void SampleASecond()
+    {
+        ClusterHistory history = Services.GetRequiredService<ClusterHistory>();
+        for (int i = 0; i < 2; i++)
+        {
+            Observer.Publish(Observer.Current.AfterASecond());
+            history.Sample();
+        }
+    }
+
     /// <summary>Authentication is on, and the user does not have the role root.</summary>
     public static DashboardContext ForLimitedUser()
     {

@@ -138,6 +138,6 @@ public sealed class FeedTests : IDisposable
         _observer.Publish(Views.Cluster(2));
         history.Sample();
         Assert.Empty(history.Of(3));
-        Assert.Equal(42, history.Of(1)[^1].PutsPerSecond);
+        Assert.Equal(96_000_000, history.Of(1)[^1].ResidentBytes);
     }
 }

@@ -79,6 +79,10 @@ public sealed class SecretsTests
     [InlineData("/a", "max_tokens: 4096\ntokens_per_minute: 9\npasswordless: on")]
     [InlineData("/a", "{\"maxOutputTokens\":4096,\"tokenCount\":7,\"token-service\":{\"replicas\":3}}")]
     [InlineData("/a", "task-0123456789-0123456789-0123456789")]
+    [InlineData("/a", """
+        {"apiVersion":"v1","kind":"Pod","metadata":{"name":"shop"},"spec":{"volumes":[{"name":"tls","secret":{"secretName":"shop-tls","defaultMode":420}},
+        {"name":"api","projected":{"sources":[{"serviceAccountToken":{"path":"file","expirationSeconds":3607}}]}}]}}
+        """)]
     public void Other_values_stay(string key, string value) => Assert.Null(Shown(key, value));
 
     [Theory]

@@ -77,12 +77,12 @@ public sealed class TraceStoryTests
     [Fact]
     public void A_leader_that_does_not_report_has_no_steps()
     {
-        TraceStory story = StoryOf(Change(Put(), Leader, member => member with { Coverage = TraceCoverage.EarlierRelease, Events = [] }));
+        TraceStory story = StoryOf(Change(Put(), Leader, member => member with { Coverage = TraceCoverage.Silent, Events = [] }));
         Assert.DoesNotContain(story.Timeline, moment => moment.Member == Leader);
         Assert.Null(story.Quorum);
         Assert.Equal([Called, Proposed, PutSent], story.Timeline.Take(3).Select(moment => moment.Kind));
         Assert.Equal("The longest part was not recorded: 45 ms of 48 ms.", story.Summary);
-        Assert.Equal("n2 did not report, because earlier releases cannot trace.", Assert.Single(story.Gaps));
+        Assert.StartsWith("n2 did not report: ", Assert.Single(story.Gaps));
     }
 
     [Fact]

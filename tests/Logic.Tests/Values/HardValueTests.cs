@@ -127,7 +127,18 @@ public sealed class HardValueTests : IDisposable
         ByteString TextOf(int length, string end) => ByteString.CopyFromUtf8(new string('a', length - 1) + end);
         int most = ValueBudget.MaxCharacters;
         Assert.Null(DiffBrief.Of(TextOf(most, "b"), TextOf(most, "c"))!.PlainNote);
-        Assert.EndsWith("shown in hex.", DiffBrief.Of(TextOf(most + 1, "b"), TextOf(most + 1, "c"))!.PlainNote);
+        DiffBrief plain = DiffBrief.Of(TextOf(most + 1, "b"), TextOf(most + 1, "c"))!;
+        Assert.EndsWith("shown in hex.", plain.PlainNote);
+        Assert.StartsWith($"{most / 16 * 16:x8}  ", plain.Before);
+    }
+
+    [Fact]
+    public void Binary_values_beyond_the_budget_are_compared_in_hex()
+    {
+        ComparedTexts texts = Interpretation.Run(
+            () => ComparedTexts.Plain(ByteString.CopyFrom(0xff, 1), ByteString.CopyFrom(0xff, 2), PlainReason.TooLarge, allowsText: true),
+            reason => throw new InvalidOperationException(reason.Text));
+        Assert.StartsWith("00000000  ff 01", texts.Old);
     }
 
     [Fact]

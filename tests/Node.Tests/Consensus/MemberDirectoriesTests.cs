@@ -64,16 +64,12 @@ public sealed class MemberDirectoriesTests : IDisposable
     }
 
     [Fact]
-    public void An_upgraded_member_is_stored_and_others_announce_themselves_again()
+    public void A_member_without_a_recorded_directory_is_stored()
     {
         Add(2);
         Announce(2, directory: 0);
-        Task upgrade = _directories.NextUpgrade;
         Assert.True(_directories.Admit(2, default));
-        Assert.False(upgrade.IsCompleted);
         Assert.True(_directories.Admit(2, Used(5)));
-        Assert.True(upgrade.IsCompleted);
-        Assert.False(_directories.NextUpgrade.IsCompleted);
         Assert.False(_directories.Admit(2, New(6)));
     }
 

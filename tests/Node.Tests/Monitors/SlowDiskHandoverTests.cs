@@ -114,19 +114,12 @@ public sealed class SlowDiskHandoverTests : IDisposable
         Assert.Equal(1, HandoversIn(seconds: 10));
     }
 
-    [Theory]
-    [InlineData(0, 0, 0)]
-    [InlineData(20, 1, 0)]
-    [InlineData(1000, 300, 0)]
-    [InlineData(1000, 3, 1)]
-    public void An_older_release_gets_it_only_if_nearly_all_syncs_that_it_reports_were_fast(long syncs, double p99, int handovers)
+    [Fact]
+    public void A_member_without_recent_syncs_does_not_get_it()
     {
         _views.Remove(2);
-        _views[3] = _views[3] with
-        {
-            Storage = new StorageView { SyncCount = syncs, SyncLatency = new LatencyView { P50 = TimeSpan.FromMilliseconds(1), P99 = TimeSpan.FromMilliseconds(p99) } },
-        };
-        Assert.Equal(handovers, HandoversIn(seconds: 40));
+        _views[3] = _views[3] with { Storage = new StorageView { SyncCount = 1000 } };
+        Assert.Equal(0, HandoversIn(seconds: 40));
     }
 
     [Fact]

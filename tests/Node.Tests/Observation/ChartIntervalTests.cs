@@ -6,7 +6,7 @@ using WebEtcd.Testing.Fakes;
 
 namespace WebEtcd.Node.Tests.Observation;
 
-/// <summary>Charts of members that restart, fall silent, report late, or run an earlier release. Each chart has six points of ten seconds.</summary>
+/// <summary>Charts of members that restart, fall silent or report late, and of old archives. Each chart has six points of ten seconds.</summary>
 public sealed class ChartIntervalTests
 {
     private const double Gap = double.NaN;
@@ -65,19 +65,6 @@ public sealed class ChartIntervalTests
         MetricBoard board = await ChartAsync(
             isFromArchive, second => Member(second % 10 == 4 ? second - 1 : second, extraPuts: second > 34 ? 100 : 0), stepSeconds: stepSeconds);
         Assert.Equal((60 * 8) + 100, board.Points("puts").Sum() * stepSeconds, 0.001);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_member_of_an_earlier_release_has_gaps_for_new_figures_and_shows_its_recent_syncs(bool isFromArchive)
-    {
-        MemberView member = Views.Member(1, 1, Views.Start);
-        StorageView storage = member.Storage with { Wal = null, RecentSyncLatency = Views.Latency(500, 510, 520) };
-        MetricBoard board = await ChartAsync(isFromArchive, second => member with { Storage = storage with { SyncCount = Math.Min(second, 20) } });
-        Assert.Equal([500, 500, Gap, Gap, Gap, Gap], board.Points("sync-p50"));
-        Assert.Equal([46, 46, 46, 46, 46, 46], board.Points("puts"));
-        Assert.All(NewFigures, id => Assert.All(board.Points(id), point => Assert.Equal(Gap, point)));
     }
 
     /// <summary>The file has a minute of samples of the release 8af378b1.</summary>

@@ -86,7 +86,7 @@ public sealed class ClusterLogReaderTests : IAsyncDisposable
         _links.Answer = (_, _, _) => throw new EtcdException(StatusCode.Unimplemented, "etcdserver: this member does not answer 9");
         ClusterLogPage page = await _reader.ReadAsync(new ClusterLogQuery(All), CallContext.None);
         Assert.Equal("a", Assert.Single(page.Lines).Message);
-        Assert.Equal([MemberLogState.Read, MemberLogState.TooOld], page.Members.Select(member => member.State));
+        Assert.Equal([MemberLogState.Read, MemberLogState.Unreachable], page.Members.Select(member => member.State));
         _links.Answer = (_, _, _) => throw new EtcdException(StatusCode.Unavailable, "no route");
         page = await _reader.ReadAsync(new ClusterLogQuery(All with { Contains = "a" }), CallContext.None);
         Assert.Equal([MemberLogState.Read, MemberLogState.Unreachable], page.Members.Select(member => member.State));

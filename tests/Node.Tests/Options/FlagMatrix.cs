@@ -73,8 +73,7 @@ internal static class FlagMatrix
 
         // Storage
         new("data-dir", Member + "A_member_has_its_name_directory_and_URLs"),
-        new("wal-dir", Storage + "The_WAL_has_its_own_directory_and_the_markers_against_etcd_are_removed"),
-        new("guard-data-dir", Storage + "The_WAL_has_its_own_directory_and_the_markers_against_etcd_are_removed"),
+        new("wal-dir", Storage + "The_WAL_has_its_own_directory_and_the_data_a_marker_against_etcd"),
         new("verify-every", Storage + "Scrubs_repeat_at_their_interval"),
         new("snapshot-count", Storage + "Snapshots_follow_the_count_of_entries_and_keep_some_for_followers"),
         new("snapshot-catchup-entries", Storage + "Snapshots_follow_the_count_of_entries_and_keep_some_for_followers"),

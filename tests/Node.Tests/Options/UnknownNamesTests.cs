@@ -15,7 +15,6 @@ public sealed class UnknownNamesTests
     [InlineData("backupContinuous", "backup-continuous")]
     [InlineData("follow-readonly", "follow-read-only")]
     [InlineData("FOLLOW_READ_OLNY", "follow-read-only")]
-    [InlineData("gaurd-data-dir", "guard-data-dir")]
     [InlineData("backup-key-fiel", "backup-key-file")]
     [InlineData("backup_keyfile", "backup-key-file")]
     [InlineData("backup-shedule", "backup-schedule")]
@@ -42,7 +41,7 @@ public sealed class UnknownNamesTests
     [InlineData("--join=http://a:2380", "", "name: a", "remove --join")]
     [InlineData("", "ETCD_FOLOW=http://a:2379", null, "did you mean ETCD_FOLLOW?")]
     [InlineData("--ui=off", "", "name: a", "Add 'ui: off' to f")]
-    [InlineData("--guard-data-dir=false", "", "name: a", "Add 'guard-data-dir: false' to f")]
+    [InlineData("--client-cert-auth", "", "name: a", "Add 'client-cert-auth: true' to f")]
     [InlineData("--auth-token=jwt,priv-key=hidden", "", "name: a", "Add 'auth-token: VALUE' to f")]
     [InlineData("--tls-certificate-lifetime=1h", "", "name: a", "remove --tls-certificate-lifetime")]
     [InlineData("", "ETCD_BACKUP_KEY_FILE=k", "name: a", "or remove ETCD_BACKUP_KEY_FILE.")]
@@ -92,7 +91,7 @@ public sealed class UnknownNamesTests
     [InlineData("ETCD_PEER_CA_FILE", "ca.pem", ".")]
     [InlineData("ETCD_CLIENT_CA_FILE", "ca.pem", ".")]
     [InlineData("ETCD_NMAE", "a", ".")]
-    [InlineData("ETCD_GUARD_DATADIR", "", "; did you mean ETCD_GUARD_DATA_DIR?")]
+    [InlineData("ETCD_SNAPSHOTCOUNT", "", "; did you mean ETCD_SNAPSHOT_COUNT?")]
     public void Other_variables_are_a_warning(string name, string value, string hint)
     {
         NodeOptionsResult result = Parse("", $"{name}={value}");

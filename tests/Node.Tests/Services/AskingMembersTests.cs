@@ -40,11 +40,11 @@ public sealed class AskingMembersTests
     [InlineData(StatusCode.Unimplemented, true)]
     [InlineData(StatusCode.Unavailable, false)]
     [InlineData(StatusCode.Internal, false)]
-    public async Task An_error_is_kept_and_only_an_unknown_method_means_an_earlier_release(StatusCode code, bool isEarlier)
+    public async Task An_error_is_kept_and_only_an_unknown_method_is_lacking(StatusCode code, bool lacksMethod)
     {
         PeerAnswer<HashKVResponse> answer = await AskAsync(new FakeLinks { Answer = (_, _, _) => throw new EtcdException(code, "no") });
         Assert.Null(answer.Value);
-        Assert.Equal((new EtcdError(code, "no"), isEarlier, false), (answer.Error, answer.IsEarlierRelease, answer.IsUnreadable));
+        Assert.Equal((new EtcdError(code, "no"), lacksMethod, false), (answer.Error, answer.LacksMethod, answer.IsUnreadable));
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class AskingMembersTests
 
         KeyWatchersReport report = await finder.FindAsync(new KeyWatchersQuery([WatchedRange.OfKey("k"u8)]), CallContext.None);
 
-        Assert.Equal(new UnknownMember(2, "n2", UnknownReason.NoAnswer), Assert.Single(report.UnknownMembers));
+        Assert.Equal(new UnknownMember(2, "n2"), Assert.Single(report.UnknownMembers));
     }
 
     [Fact]

@@ -60,16 +60,6 @@ public sealed class RecoveryRulesTests
     }
 
     [Fact]
-    public void An_alarm_of_an_earlier_release_may_name_each_member_that_was_not_read()
-    {
-        DataCopy[] earlier = [.. s_alarmed.Select(copy => copy with { State = copy.State with { Alarms = [MemberState.UnnamedMember] } })];
-
-        Assert.Equal("n3", Assert.Single(Plan(earlier, Absent(3, Absence.Silent)).IfLost).Member.Name);
-        Assert.Equal(PlanKind.FindOut, Plan(earlier, Absent(3, Absence.Unread)).Kind);
-        Assert.Equal(["Disarm"], StepsOf(Plan([.. earlier, Member(3, 20, leader: 1, alarms: MemberState.UnnamedMember)])));
-    }
-
-    [Fact]
     public void An_alarm_for_all_members_is_never_just_ended()
     {
         DataCopy Differing(ulong id) => Member(id, 20, leader: 1, alarms: 0);
@@ -105,15 +95,6 @@ public sealed class RecoveryRulesTests
         forced = forced with { State = forced.State with { Members = [Row(3)] } };
 
         Assert.Equal(["Replace n1"], OptionsOf(Plan([Member(1, 50, leader: 1), Member(2, 50, leader: 1), forced])));
-    }
-
-    [Fact]
-    public void A_member_of_an_earlier_release_stays_unless_the_alarm_names_it()
-    {
-        static DataCopy Earlier(DataCopy copy) => copy with { State = copy.State with { HasStopped = null } };
-
-        RecoveryPlan plan = Plan([Member(1, 50, leader: 1, alarms: 3), Earlier(Member(2, 50)), Earlier(Member(3, 20))]);
-        Assert.Equal("Stop n3", StepsOf(plan).First());
     }
 
     [Fact]

@@ -67,6 +67,14 @@ public sealed class UnfinishedRestoreTests
     }
 
     [Fact]
+    public void The_source_of_a_cluster_that_has_served_remains_a_choice()
+    {
+        DataCopy survivor = Restored(1) with { Summary = Restored(1).Summary with { Term = 2 } };
+
+        Assert.Equal([Remedy.Force, Remedy.Restore], Plan([survivor, s_chain]).Options.Select(option => option.Remedy));
+    }
+
+    [Fact]
     public void Any_copy_of_the_cluster_may_show_that_it_has_had_a_leader()
     {
         DataCopy kept = OnDisk(Restored(2)) with { KeptFolder = "/data2/member.kept" };

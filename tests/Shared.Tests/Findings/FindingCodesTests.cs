@@ -53,7 +53,7 @@ public sealed class FindingCodesTests
             "hashes: histories-differ stores-differ",
             "leader: leader-commits-late member-behind no-leader no-quorum",
             "member-lists: member-lists-differ",
-            "members: member-unreachable no-quorum",
+            "members: member-release-too-old member-unreachable no-quorum",
             "notifications: notification-failed",
             "space: addresses-run-out disk-nearly-full key-memory-nearly-full no-space store-nearly-full",
             "writes: disk-hangs write-flood writes-slow",

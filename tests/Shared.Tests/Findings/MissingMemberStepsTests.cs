@@ -31,6 +31,20 @@ public sealed class MissingMemberStepsTests
     }
 
     [Fact]
+    public void A_member_whose_release_is_too_old_gets_one_finding_and_is_not_told_to_start()
+    {
+        static LinkView TooOld(LinkView link) => link with { IsReleaseTooOld = true, Rejection = "it runs release 0.1.0" };
+
+        Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, TooOld)));
+        Assert.Equal((FindingCodes.MemberReleaseTooOld, "This node refuses infra2: it runs release 0.1.0."), (finding.Code, finding.Cause));
+        Assert.StartsWith("Stop it, and start it with this release.", finding.NextStep, StringComparison.Ordinal);
+
+        Finding[] withoutQuorum = [.. ClusterFindings.Of(Lose(Lose(Views.Cluster(3), 3, TooOld), 2, TooOld))];
+        Assert.Equal(2, withoutQuorum.Count(other => other.Code == FindingCodes.MemberReleaseTooOld));
+        Assert.Equal("Stop infra1, and start it with this release.", withoutQuorum.Single(other => other.Code == FindingCodes.NoQuorum).FirstStep);
+    }
+
+    [Fact]
     public void A_silent_member_may_run()
     {
         Finding finding = Assert.Single(ClusterFindings.Of(Lose(Views.Cluster(3), 3, link => link)));

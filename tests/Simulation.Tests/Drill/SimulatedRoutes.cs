@@ -37,7 +37,7 @@ internal sealed class SimulatedRoutes(SimulatedDoctor doctor, Pod? pod) : IMembe
             : throw new HttpRequestException("it waits", inner: null, HttpStatusCode.ServiceUnavailable);
     }
 
-    public Task<bool> ConfirmsReadAsync() => throw new NotSupportedException("only members of earlier releases are asked this");
+    public Task<string> ReadReleaseAsync(CancellationToken cancellation) => Task.FromResult("");
 
     public void Dispose()
     {

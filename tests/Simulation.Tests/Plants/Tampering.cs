@@ -280,22 +280,17 @@ internal sealed class TruncatedLogs : Tampering
     }
 }
 
-/// <summary>Followers send no <see cref="TermMarks"/>, as those of earlier releases. The other proofs must then show another history.</summary>
+/// <summary>Followers send no <see cref="TermMarks"/>, and ask for reads without a term. The other proofs must then show another history.</summary>
 internal sealed class WithoutTermMarks : Tampering
 {
-    /// <summary>Earlier releases also ask for reads without a term.</summary>
-    public static void Strip(Message message)
+    public override Message OnSend(SimulatedWorld world, Message message)
     {
         if (message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse or MessageType.ReadIndex)
         {
             (message.Commit, message.Vote) = (0, 0);
             message.Term = message.Type == MessageType.ReadIndex ? 0 : message.Term;
         }
-    }
 
-    public override Message OnSend(SimulatedWorld world, Message message)
-    {
-        Strip(message);
         return message;
     }
 }

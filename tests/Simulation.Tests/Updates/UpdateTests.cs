@@ -17,8 +17,6 @@ public sealed class UpdateTests
 {
     private const string Twice = "an update is applied twice";
 
-    private static readonly EtcdError UnknownMethod = new(StatusCode.Unimplemented, "unknown method");
-
     public static TheoryData<int> SeedData => [.. SeedRange.Of("WEBETCD_SIM_SEEDS", 24)];
 
     [Theory]
@@ -40,27 +38,14 @@ public sealed class UpdateTests
         seed => FindViolation(new RedialWorld(seed, voters: 3) { LostPercent = 50, RepeatsBlindly = true }, areAliases: true, together: false) == Twice);
 
     [Fact]
-    public void A_leader_without_the_call_leaves_the_update_to_the_follower()
-    {
-        var world = new RedialWorld(1, voters: 3) { Refusal = UnknownMethod };
-        ulong follower = (Settle(world) % 3) + 1;
-
-        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
-        world.RunFor(WorldSettings.Second);
-
-        Assert.Null(ResultOf(update));
-        Assert.Equal(0, CountEntries(world, "moved") + world.Members[follower].Life!.Runtime.Consensus.Tracker.Pending);
-    }
-
-    [Fact]
     public void A_refusal_takes_one_election_timeout()
     {
         var world = new RedialWorld(1, voters: 3);
         ulong leader = Settle(world);
-        Task<MemberUpdateResponse?> first = Begin(world, leader, (leader % 3) + 1, "first");
+        Task<MemberUpdateResponse> first = Begin(world, leader, (leader % 3) + 1, "first");
         world.RunUntil(() => first.IsCompleted);
 
-        Task<MemberUpdateResponse?> second = Begin(world, leader, leader, "second");
+        Task<MemberUpdateResponse> second = Begin(world, leader, leader, "second");
         world.RunFor(950 * WorldSettings.Millisecond);
         Assert.False(second.IsCompleted);
         world.RunFor(100 * WorldSettings.Millisecond);
@@ -73,7 +58,7 @@ public sealed class UpdateTests
         var world = new RedialWorld(1, voters: 3);
         ulong follower = world.DeafId = (Settle(world) % 3) + 1;
 
-        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
+        Task<MemberUpdateResponse> update = Begin(world, follower, follower, "moved");
         world.RunFor(950 * WorldSettings.Millisecond);
         Assert.False(update.IsCompleted);
         world.RunFor(100 * WorldSettings.Millisecond);
@@ -86,7 +71,7 @@ public sealed class UpdateTests
     {
         var world = new RedialWorld(1, voters: 3);
         ulong follower = world.DeafId = (Settle(world) % 3) + 1;
-        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
+        Task<MemberUpdateResponse> update = Begin(world, follower, follower, "moved");
         world.RunFor(200 * WorldSettings.Millisecond);
 
         MemberLife life = world.Members[follower].Life!;
@@ -101,7 +86,7 @@ public sealed class UpdateTests
     {
         var world = new RedialWorld(1, voters: 3) { LostPercent = 100 };
         ulong follower = world.DeafId = (Settle(world) % 3) + 1;
-        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
+        Task<MemberUpdateResponse> update = Begin(world, follower, follower, "moved");
         world.RunFor(200 * WorldSettings.Millisecond);
 
         // As if the follower had received the entry within a snapshot.
@@ -114,19 +99,17 @@ public sealed class UpdateTests
     }
 
     [Theory]
-    [InlineData(true, true)]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    [InlineData(false, false)]
-    public void After_a_lost_answer_no_refusal_of_a_leader_is_final(bool isEarlierRelease, bool catchesUp)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void After_a_lost_answer_no_refusal_of_a_leader_is_final(bool catchesUp)
     {
         var world = new RedialWorld(1, voters: 3) { LostPercent = 100 };
         ulong follower = world.DeafId = (Settle(world) % 3) + 1;
-        Task<MemberUpdateResponse?> update = Begin(world, follower, follower, "moved");
+        Task<MemberUpdateResponse> update = Begin(world, follower, follower, "moved");
         world.Addresses.AddName(follower, "moved");
         world.RunUntil(() => world.Unanswered.Count > 0);
 
-        world.Refusal = isEarlierRelease ? UnknownMethod : EtcdErrors.MemberNotFound;
+        world.Refusal = EtcdErrors.MemberNotFound;
         world.RunFor(200 * WorldSettings.Millisecond);
         world.DeafId = catchesUp ? 0 : follower;
         world.RunUntil(() => update.IsCompleted);
@@ -144,10 +127,10 @@ public sealed class UpdateTests
     {
         var world = new RedialWorld(1, voters: 3) { LostPercent = 100 };
         ulong leader = Settle(world), follower = (leader % 3) + 1, third = (follower % 3) + 1;
-        Task<MemberUpdateResponse?> first = Begin(world, leader, leader, "first");
+        Task<MemberUpdateResponse> first = Begin(world, leader, leader, "first");
         world.RunUntil(() => isSent || !world.Members[follower].Life!.Port.IsConnected(leader));
 
-        Task<MemberUpdateResponse?> second = Begin(world, follower, third, "second");
+        Task<MemberUpdateResponse> second = Begin(world, follower, third, "second");
         world.RunUntil(() => second.IsCompleted);
 
         Assert.Equal((true, isSent), (first.IsCompletedSuccessfully, world.Unanswered.Contains(third)));
@@ -160,7 +143,7 @@ public sealed class UpdateTests
         Settle(world);
         ulong[] targets = [1, 2, 3];
         world.Scheduler.Random.Shuffle(targets);
-        Dictionary<ulong, Task<MemberUpdateResponse?>> updates = [];
+        Dictionary<ulong, Task<MemberUpdateResponse>> updates = [];
         foreach (ulong target in targets)
         {
             if (areAliases)
@@ -170,14 +153,14 @@ public sealed class UpdateTests
 
             // A member that was cut off a while ago has no leader, and the service refuses its callers before this step.
             ulong[] led = [.. targets.Where(id => world.Members[id].Life!.Runtime.Consensus.State.LeaderId != 0)];
-            Task<MemberUpdateResponse?> update = updates[target] = Begin(world, world.Scheduler.OneOf(led.Length > 0 ? led : targets), target, $"new{target}");
+            Task<MemberUpdateResponse> update = updates[target] = Begin(world, world.Scheduler.OneOf(led.Length > 0 ? led : targets), target, $"new{target}");
             world.RunUntil(() => together || update.IsCompleted);
         }
 
         world.RunUntil(() => updates.Values.All(update => update.IsCompleted));
         world.RunFor(8 * WorldSettings.Second);
         ulong[] moved = [.. targets.Where(target => updates[target].IsCompletedSuccessfully)];
-        foreach ((ulong target, Task<MemberUpdateResponse?> update) in updates)
+        foreach ((ulong target, Task<MemberUpdateResponse> update) in updates)
         {
             int entries = CountEntries(world, $"new{target}");
             string? error = update.Exception?.InnerException!.Message;
@@ -216,16 +199,16 @@ public sealed class UpdateTests
         return world.Leader!.MemberId;
     }
 
-    private static Task<MemberUpdateResponse?> Begin(RedialWorld world, ulong through, ulong target, string host)
+    private static Task<MemberUpdateResponse> Begin(RedialWorld world, ulong through, ulong target, string host)
     {
         MemberLife life = world.Members[through].Life!;
         var change = new MembershipChange(MembershipChangeKind.Update, new MemberRecord(target, "", [HostAddresses.UrlOf(host)], [], IsLearner: false));
-        Task<MemberUpdateResponse?>? call = null;
-        life.Enter(() => life.Threads.Run(() => call = life.Services.Updater.TryUpdateAsync(change, CancellationToken.None)));
+        Task<MemberUpdateResponse>? call = null;
+        life.Enter(() => life.Threads.Run(() => call = life.Services.Updater.UpdateAsync(change, CancellationToken.None)));
         return call!;
     }
 
-    private static MemberUpdateResponse? ResultOf(Task<MemberUpdateResponse?> ended)
+    private static MemberUpdateResponse ResultOf(Task<MemberUpdateResponse> ended)
     {
         Assert.True(ended.IsCompleted);
         return ended.GetAwaiter().GetResult();

@@ -11,7 +11,7 @@ internal class PeerPort(SimulatedWorld world, SimulatedMember member, PeerIdenti
     /// <summary>A link counts as lost when the peer has accepted no greeting for this long.</summary>
     private const long SilenceUs = 3 * WorldSettings.Second;
 
-    private readonly HelloValidator _validator = new(self, handler);
+    private readonly HelloValidator _validator = new(self, handler, release: "");
     private readonly DateTimeOffset _startedAt = member.Time.GetUtcNow();
     private readonly Dictionary<ulong, Link> _links = [];
     private readonly Dictionary<ulong, PeerRefusal?> _refusals = [];

@@ -64,11 +64,6 @@ internal sealed class SimulatedNetwork(SimulatedWorld world, Tampering tampering
             return;
         }
 
-        if (_settings.HasEarlierReleases && sender.Id % 2 == 0)
-        {
-            WithoutTermMarks.Strip(message);
-        }
-
         if (tampering.OnSend(world, message) is not { } sent)
         {
             return;

@@ -135,9 +135,6 @@ internal sealed class WorldSettings
     /// <summary>Leaders that are cut off in the moment in which they hand over, so that they still believe to lead.</summary>
     public int DeposeWeight { get; private init; }
 
-    /// <summary>Members with an even ID ask for reads as earlier releases do.</summary>
-    public bool HasEarlierReleases { get; private init; }
-
     /// <summary>The chance that the administrator promotes a learner in one turn.</summary>
     public int PromotionPercent { get; private init; } = 100;
 
@@ -230,7 +227,6 @@ internal sealed class WorldSettings
             TransferWeight = random.Next(1, 5),
             DiskErrorWeight = 0,
             WipeWeight = 0,
-            HasEarlierReleases = random.Next(4) == 0,
             ChangesMembers = random.Next(2) == 0,
             PromotionPercent = 25,
             MostVoters = 4,
@@ -250,7 +246,7 @@ internal sealed class WorldSettings
         + $"partition {PartitionWeight}, clock {ClockWeight}, slow disk {SlowDiskWeight}, stall {StallWeight}, transfer {TransferWeight}, wipe {WipeWeight}; members change {ChangesMembers}, catch up {CatchUpEntries}, checkpoint {CheckpointLogBytes}, "
         + $"{Writers} writers, {Watchers} watchers, {LeaseHolders} lease holders, think {ThinkUs} us, {Keys} keys, "
         + $"pre-vote {PreVote}, power loss {EndsInPowerLoss}, disks compared {ComparesDisks}, "
-        + $"late reads {LateReadPerMille}, crowd every {CrowdEveryUs} us, depose {DeposeWeight}, earlier releases {HasEarlierReleases}");
+        + $"late reads {LateReadPerMille}, crowd every {CrowdEveryUs} us, depose {DeposeWeight}");
 
     private static bool HasPreVote(int seed) => seed % 5 != 2;
 

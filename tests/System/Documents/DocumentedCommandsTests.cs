@@ -72,7 +72,6 @@ public sealed class DocumentedCommandsTests
         ("docs/monitoring.md", "webetcd notify-test", "the address of a chat; NotifyTestTests"),
         ("docs/recipes.md", "", "DocumentTests, with what they print"),
         ("docs/reference/members.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
-        ("docs/reference/older-upgrades.md", "kubectl", "Kubernetes"),
         ("docs/reference/rest-api.md", "", "DocumentTests, with what they print"),
         ("docs/reference/restore.md", "webetcd snapshot restore s3:", "a bucket; BackupPlacesTests"),
         ("docs/reference/tls.md", "umask", "SecurityPageTests"),

@@ -11,19 +11,13 @@ namespace WebEtcd.SystemTests.FlagEffects;
 public sealed class StorageFlagTests : FlagTest
 {
     [Fact]
-    public async Task The_WAL_has_its_own_directory_and_the_markers_against_etcd_are_removed()
+    public async Task The_WAL_has_its_own_directory_and_the_data_a_marker_against_etcd()
     {
         string[] flags = [$"--wal-dir={Files["wal"]}"];
         ClusterMember node = await StartNodeAsync(flags);
         string marker = Path.Combine(node.DataDirectory, "member", "snap");
         Assert.NotEmpty(Directory.GetFiles(Files["wal"], "raft.wal.*"));
         Assert.True(File.Exists(marker));
-        await node.TerminateAsync();
-
-        node.Launch([.. flags, "--guard-data-dir=false"]);
-
-        await node.WaitHealthyAsync();
-        Assert.False(File.Exists(marker));
     }
 
     [Fact]

@@ -4,7 +4,6 @@ namespace WebEtcd.SystemTests.Harness;
 internal sealed record ServerProgram(string Name, string File, IReadOnlyList<string> FirstArguments)
 {
     private const string EtcdFolderVariable = "WEBETCD_ETCD_BIN";
-    private const string FirstReleaseVariable = "WEBETCD_RELEASED_BIN";
     private const string LatestReleaseVariable = "WEBETCD_LATEST_RELEASE_BIN";
     private const string TargetVariable = "WEBETCD_CLUSTER_TARGET";
     private const string PublishedVariable = "WEBETCD_PUBLISHED_FILE";
@@ -39,15 +38,14 @@ internal sealed record ServerProgram(string Name, string File, IReadOnlyList<str
         return new ServerProgram("webetcd", "dotnet", [assembly]);
     }
 
-    /// <summary>A released WebEtcd, for upgrades; skips the test if it is missing.</summary>
-    public static ServerProgram Released(Release release = Release.First)
+    /// <summary>The previous release, for upgrades; skips the test if it is missing.</summary>
+    public static ServerProgram Released()
     {
         // Without a folder, the path would lead to the program under test in the working directory.
-        string variable = release == Release.First ? FirstReleaseVariable : LatestReleaseVariable;
-        string folder = Environment.GetEnvironmentVariable(variable) ?? "";
+        string folder = Environment.GetEnvironmentVariable(LatestReleaseVariable) ?? "";
         string assembly = Path.Combine(folder, "webetcd.dll");
         bool exists = folder.Length > 0 && System.IO.File.Exists(assembly);
-        Assert.SkipUnless(exists, $"a released version is missing: set {variable} to the folder of its webetcd.dll");
+        Assert.SkipUnless(exists, $"a released version is missing: set {LatestReleaseVariable} to the folder of its webetcd.dll");
         return new ServerProgram("webetcd", "dotnet", [assembly]);
     }
 
@@ -62,11 +60,4 @@ internal sealed record ServerProgram(string Name, string File, IReadOnlyList<str
         Assert.SkipUnless(System.IO.File.Exists(path), $"the real {tool} is missing: set {EtcdFolderVariable} to the folder of etcd's programs");
         return path;
     }
-}
-
-/// <summary>The releases from which the tests upgrade.</summary>
-public enum Release
-{
-    First,
-    Latest,
 }

@@ -6,7 +6,7 @@ using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Keys;
 
-/// <summary>Named tokens on real members: on all of them, in snapshots and backups, and beside a member of an earlier release.</summary>
+/// <summary>Named tokens on real members: on all of them, in snapshots and backups, and beside members of the previous release.</summary>
 public sealed class NamedTokenTests : ClusterTest
 {
     private const string NewToken = """{"name":"deploy","folder":"app"}""";
@@ -82,19 +82,37 @@ public sealed class NamedTokenTests : ClusterTest
         }
     }
 
-    [Fact]
-    public async Task A_cluster_with_an_earlier_release_creates_no_token_and_names_the_member()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Each_member_of_a_half_upgraded_cluster_makes_tokens_and_a_first_limit(int oldMembers)
     {
-        var released = ServerProgram.Released();
-        ServerCluster cluster = Prepare(new ClusterOptions { Size = 2, Flags = ["--bcrypt-cost=4"] });
-        cluster.Members[1].Program = released;
+        ServerCluster cluster = Prepare(new ClusterOptions { Flags = ["--bcrypt-cost=4"] });
+        cluster.Members.Take(oldMembers).ToList().ForEach(member => member.Program = ServerProgram.Released());
         await cluster.StartAsync();
         await EnableAsync(cluster.Members[0].Process);
+        foreach (ClusterMember member in cluster.Members)
+        {
+            // An old member asks the others, which may not be connected to it yet.
+            await Eventually.TrueAsync(
+                $"a limit through {member.Name}",
+                async () => (await SendAsync(member.Process, "PUT", "limits/app/", Root, """{"maxBytes":1000}""")).Status == 200);
+            Assert.Equal(200, (await SendAsync(member.Process, "DELETE", "limits/app/", Root)).Status);
+            Assert.Equal(201, (await SendAsync(member.Process, "POST", "tokens", Root, $$"""{"name":"{{member.Name}}"}""")).Status);
+        }
+    }
 
-        (int status, string text) = await SendAsync(cluster.Members[0].Process, "POST", "tokens", Root, NewToken);
+    [Fact]
+    public async Task The_first_token_and_limit_need_only_a_quorum()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no named tokens");
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--bcrypt-cost=4"] });
+        ClusterMember leader = await cluster.LeaderAsync();
+        await EnableAsync(leader.Process);
+        await cluster.Members.First(member => member != leader).KillAsync();
 
-        Assert.Equal(400, status);
-        Assert.Contains("upgrade n2 first", text, StringComparison.Ordinal);
+        await CreateTokenAsync(leader.Process);
+        Assert.Equal(200, (await SendAsync(leader.Process, "PUT", "limits/app/", Root, """{"maxBytes":1000}""")).Status);
     }
 
     private static async Task EnableAsync(ServerNode node)

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using WebEtcd.SystemTests.Harness;
-using WebEtcd.SystemTests.Upgrades;
 
 namespace WebEtcd.SystemTests.Keys;
 
@@ -39,17 +38,6 @@ public sealed class WatchersTests : ClusterTest
         KeysAnswer down = await UntilAsync(client, $"{wait}&timeout=0", "sent to 8 of 8 known watchers");
         Assert.Equal((409, "not_known"), (down.Status, down.Problem));
         Assert.Contains($"Member {stalledOn.Name} does not answer", down.Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task The_watchers_of_a_member_with_an_earlier_release_are_not_known()
-    {
-        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no such API");
-        ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 2, Program = ServerProgram.Released(Release.First) });
-        await cluster.UpgradeAsync(cluster.Members[0]);
-        using KeysClient client = new(cluster.Members[0].Ports.ClientUrl);
-        string reason = $"{cluster.Members[1].Name} runs an earlier release";
-        Assert.Equal("not_known", (await UntilAsync(client, "/watchers?revision=1&timeout=0&min=0", reason)).Problem);
     }
 
     private static string[] Texts(JsonElement rows, string name) =>

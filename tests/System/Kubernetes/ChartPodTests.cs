@@ -13,8 +13,8 @@ namespace WebEtcd.SystemTests.Kubernetes;
 [Collection(KubernetesCollection.Name)]
 public sealed partial class ChartPodTests(ApiServer api)
 {
-    /// <summary>The last release whose chart had no guards for restores and rollouts.</summary>
-    private const string EarlierRelease = "6620c894";
+    /// <summary>The previous release.</summary>
+    private const string EarlierRelease = "3eea05cd";
 
     [Fact]
     public async Task A_failed_installation_is_mended_and_no_upgrade_or_lower_size_loses_its_data()

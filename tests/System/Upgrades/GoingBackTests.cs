@@ -8,7 +8,7 @@ using WebEtcd.SystemTests.Keys;
 
 namespace WebEtcd.SystemTests.Upgrades;
 
-/// <summary>Another program is started on a member's data: etcd must fail, and a released version must work after the documented step.</summary>
+/// <summary>Another program is started on a member's data: etcd must fail, and the previous release must work.</summary>
 public sealed class GoingBackTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -42,34 +42,9 @@ public sealed class GoingBackTests : IDisposable
     }
 
     [Fact]
-    public async Task A_released_version_opens_the_directory_after_the_marker_is_removed_in_either_way()
-    {
-        var released = ServerProgram.Released();
-        string marker = Path.Combine(Data, "member", "snap");
-        await CountAndWriteAsync(released);
-        Assert.Equal(1, await CountAndWriteAsync(ServerProgram.WebEtcd()));
-        Assert.True(File.Exists(marker));
-
-        File.Delete(marker);
-        Assert.Equal(2, await CountAndWriteAsync(released));
-        Assert.Equal(3, await CountAndWriteAsync(ServerProgram.WebEtcd()));
-
-        // The notes of --join need no step of their own.
-        IEnumerable<string> addresses = ServerNode.AddressFlags(_ports).Where(flag => !flag.StartsWith("--initial-cluster=", StringComparison.Ordinal));
-        string[] flags = ["--name=n1", $"--data-dir={Data}", .. addresses, $"--join={_ports.PeerUrl}", "--cluster-size=1", "--guard-data-dir=false"];
-        await using (var joined = ServerNode.LaunchWith(ServerProgram.WebEtcd(), _ports, flags))
-        {
-            await Eventually.TrueAsync("the notes exist", () => Task.FromResult(File.Exists(Path.Combine(Data, "member", "scratch-join"))));
-            Assert.Equal(4, await CountAndWriteAsync(joined));
-        }
-
-        Assert.Equal(5, await CountAndWriteAsync(released));
-    }
-
-    [Fact]
     public async Task The_latest_release_and_this_version_open_the_directory_in_turn_also_with_join()
     {
-        var released = ServerProgram.Released(Release.Latest);
+        var released = ServerProgram.Released();
         IEnumerable<string> addresses = ServerNode.AddressFlags(_ports).Where(flag => !flag.StartsWith("--initial-cluster=", StringComparison.Ordinal));
         string[] flags = ["--name=n1", $"--data-dir={Data}", .. addresses, $"--join={_ports.PeerUrl}", "--cluster-size=1"];
         for (int starts = 0; starts < 4; starts++)
@@ -92,7 +67,7 @@ public sealed class GoingBackTests : IDisposable
             current = await KeptChangesAsync(client);
         });
         await UseAsync(
-            ServerProgram.Released(Release.Latest),
+            ServerProgram.Released(),
             client => client.GatewayAsync("/v3/kv/compaction", $$"""{"revision":{{Writes + 1}},"physical":true}"""));
         await UseAsync(ServerProgram.WebEtcd(), async client => Assert.Equal(current, await KeptChangesAsync(client)));
         Assert.Equal(Writes / 100, current.Count(change => change.Contains("OPS-", StringComparison.Ordinal)));

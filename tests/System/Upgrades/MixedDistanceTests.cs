@@ -11,7 +11,7 @@ public sealed class MixedDistanceTests : ClusterTest
     [InlineData(true)]
     public async Task Distant_members_of_both_versions_give_a_linearizable_history_through_partitions_and_pauses(bool isLeaderReleased)
     {
-        var released = ServerProgram.Released(Release.Latest);
+        var released = ServerProgram.Released();
         ServerCluster cluster = Prepare(new ClusterOptions { HasFaultNetwork = true });
         ClusterMember leader = cluster.Members[0];
         leader.Program = isLeaderReleased ? released : leader.Program;

@@ -7,12 +7,10 @@ namespace WebEtcd.SystemTests.Upgrades;
 /// <summary>Members of a released version apply the large transactions of runs, and ignore what these say about the run.</summary>
 public sealed class MixedRunTests : ClusterTest
 {
-    [Theory]
-    [InlineData(Release.First)]
-    [InlineData(Release.Latest)]
-    public async Task A_run_in_a_half_upgraded_cluster_writes_the_same_on_all_members(Release release)
+    [Fact]
+    public async Task A_run_in_a_half_upgraded_cluster_writes_the_same_on_all_members()
     {
-        ServerCluster cluster = await StartAsync(new ClusterOptions { Program = ServerProgram.Released(release) });
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Program = ServerProgram.Released() });
         await cluster.UpgradeAsync(cluster.Members[0]);
         await cluster.LeadAsync(cluster.Members[1]);
         using KeysClient upgraded = new(cluster.Members[0].Ports.ClientUrl);

@@ -16,16 +16,14 @@ public sealed class MixedTrafficTests : ClusterTest
     /// <summary>The pause of each client between two calls. It limits the history of a long run, which must fit into memory, and the load on the machine.</summary>
     private static TimeSpan RestFor(TimeSpan length) => TimeSpan.FromMilliseconds(length > TimeSpan.FromMinutes(1) ? 120 : 20);
 
-    [Theory]
-    [InlineData(Release.First)]
-    [InlineData(Release.Latest)]
-    public async Task Members_of_both_versions_serve_clients_of_all_kinds(Release release)
+    [Fact]
+    public async Task Members_of_both_versions_serve_clients_of_all_kinds()
     {
         var length = TimeSpan.FromSeconds(Setting("WEBETCD_UPGRADE_SECONDS", 10));
         int seed = Setting("WEBETCD_TORTURE_SEED", Environment.TickCount & 0xffff);
         ServerCluster cluster = await StartAsync(new ClusterOptions
         {
-            Program = ServerProgram.Released(release),
+            Program = ServerProgram.Released(),
             Flags = ["--snapshot-count=100", "--experimental-snapshot-catchup-entries=20"],
         });
         await using var run = FaultRun.Start(cluster, new TrafficOptions { Rest = RestFor(length) }, seed);

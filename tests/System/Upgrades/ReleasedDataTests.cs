@@ -42,14 +42,14 @@ public sealed class ReleasedDataTests : IDisposable
 
     [Fact]
     public void Each_archive_has_a_row() => Assert.Equal(
-        s_samples.Select(sample => sample.Archive).Order(), Directory.GetFiles(s_folder, "*.tar.xz").Order());
+        s_samples.Select(sample => sample.Archive).Order(), Directory.GetFiles(s_folder, "data-*.tar.xz").Select(Path.GetFileName).Order());
 
     [Theory]
     [MemberData(nameof(Commits))]
     public async Task The_data_of_a_release_opens_whole(string commit)
     {
         Sample sample = s_samples.Single(row => row.Commit == commit);
-        await UnpackAsync(sample);
+        await UnpackAsync(sample.Archive, _directory);
 
         CommandRun doctor = await RunAsync("doctor", "--data-dir", _directory[sample.Name]);
         Assert.Contains($"revision {sample.Revision}", doctor.Output, StringComparison.Ordinal);
@@ -75,7 +75,7 @@ public sealed class ReleasedDataTests : IDisposable
     public async Task The_secret_file_of_a_release_gives_certificates_that_its_CA_verifies(string commit)
     {
         Sample sample = s_samples.Single(row => row.Commit == commit);
-        await UnpackAsync(sample);
+        await UnpackAsync(sample.Archive, _directory);
         string secrets = _directory[$"{sample.Name}-secrets"];
         var ports = ServerPorts.Free();
         string url = $"https://127.0.0.1:{ports.Client}";
@@ -95,6 +95,14 @@ public sealed class ReleasedDataTests : IDisposable
 
         await Eventually.TrueAsync("the node serves", () => IsServedAsync("kept"));
         Assert.Equal(!hasBrowsers, await IsServedAsync("lost"));
+    }
+
+    internal static async Task UnpackAsync(string archive, TestDirectory target)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/xz"), "needs tar and xz");
+        CommandRun tar = await CommandRun.OfAsync(
+            "tar", ["--extract", "--xz", "--no-same-owner", "--file", Path.Combine(s_folder, archive), "--directory", target.Root]);
+        Assert.True(tar.ExitCode == 0, tar.Errors);
     }
 
     private static async Task HasTokenAndLimitAsync(HttpClient root, TestDirectory directory)
@@ -146,13 +154,6 @@ public sealed class ReleasedDataTests : IDisposable
     private static Task<CommandRun> RunAsync(params string[] arguments) =>
         CommandRun.OfAsync(ServerProgram.WebEtcd().File, [.. ServerProgram.WebEtcd().FirstArguments, .. arguments]);
 
-    private async Task UnpackAsync(Sample sample)
-    {
-        Assert.SkipUnless(OperatingSystem.IsLinux() && File.Exists("/usr/bin/xz"), "needs tar and xz");
-        CommandRun tar = await CommandRun.OfAsync("tar", ["--extract", "--xz", "--no-same-owner", "--file", sample.Archive, "--directory", _directory.Root]);
-        Assert.True(tar.ExitCode == 0, tar.Errors);
-    }
-
     private async Task CheckAsync(Sample sample, string data, Func<HttpClient, TestDirectory, Task>? checkMore = null)
     {
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.WebEtcd(), _directory[data], "--auto-compaction-retention=0");
@@ -179,7 +180,7 @@ public sealed class ReleasedDataTests : IDisposable
     /// <param name="Login">A user who may read <see cref="Folder"/>.</param>
     private sealed record Sample(string Commit, string Name, long Revision, long Compacted, uint Hash, int Leased, string Login)
     {
-        public string Archive => Path.Combine(s_folder, $"data-v1-{Commit}.tar.xz");
+        public string Archive => $"data-v1-{Commit}.tar.xz";
 
         public string Folder { get; init; } = "config/";
 

@@ -15,16 +15,11 @@ public sealed class UpgradeTests : ClusterTest
     private int _written;
 
     [Fact]
-    public Task Members_of_the_first_release_and_of_this_version_follow_and_lead_each_other() => UpgradeFromAsync(Release.First);
-
-    [Fact]
-    public Task Members_of_the_latest_release_and_of_this_version_follow_and_lead_each_other() => UpgradeFromAsync(Release.Latest);
-
-    private async Task UpgradeFromAsync(Release release)
+    public async Task Members_of_the_latest_release_and_of_this_version_follow_and_lead_each_other()
     {
         ServerCluster cluster = await StartAsync(new ClusterOptions
         {
-            Program = ServerProgram.Released(release),
+            Program = ServerProgram.Released(),
             Flags = ["--snapshot-count=100", "--experimental-snapshot-catchup-entries=20"],
         });
         await WriteAndCompareAsync(cluster);
@@ -63,7 +58,7 @@ public sealed class UpgradeTests : ClusterTest
     [Fact]
     public async Task A_cluster_goes_back_to_the_latest_release_member_by_member_without_a_step()
     {
-        var released = ServerProgram.Released(Release.Latest);
+        var released = ServerProgram.Released();
         ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--snapshot-count=100"] });
         await WriteAndCompareAsync(cluster);
         foreach (ClusterMember member in cluster.Members)

@@ -82,6 +82,33 @@ public static class Views
         Links = [.. Enumerable.Range(1, members).Where(other => (ulong)other != id).Select(other => Link((ulong)other, at))],
     };
 
+    /// <summary>Adds a second at the rates of each member to its totals, from which the charts are made.</summary>
+    public static ClusterView AfterASecond(this ClusterView view) => view with { Members = [.. view.Members.Select(AfterASecond)] };
+
+    private static MemberView AfterASecond(MemberView member)
+    {
+        static int[] Add(IReadOnlyList<int> counts, double rate, LatencyView latency)
+        {
+            int[] sums = [.. counts, .. new int[LatencyBuckets.Count - counts.Count]];
+            sums[LatencyBuckets.Of((long)latency.P50.TotalMicroseconds)] += (int)rate;
+            return sums;
+        }
+
+        TrafficView traffic = member.Traffic;
+        TotalsView before = traffic.Totals ?? new TotalsView();
+        TotalsView after = before with
+        {
+            Uptime = before.Uptime + TimeSpan.FromSeconds(1),
+            Puts = Add(before.Puts, traffic.PutsPerSecond, traffic.PutLatency),
+            Ranges = Add(before.Ranges, traffic.RangesPerSecond, traffic.RangeLatency),
+            Txns = Add(before.Txns, traffic.TxnsPerSecond, traffic.PutLatency),
+            Syncs = Add(before.Syncs, traffic.PutsPerSecond, member.Storage.RecentSyncLatency),
+            WatchEvents = before.WatchEvents + (long)traffic.WatchEventsPerSecond,
+            Cpu = before.Cpu + TimeSpan.FromSeconds(traffic.CpuPercent / 100),
+        };
+        return member with { Traffic = traffic with { Totals = after } };
+    }
+
     /// <summary>A full segment and one that is a quarter full, with 104 entries after the snapshot.</summary>
     public static WalView Wal(DateTimeOffset at) => new()
     {

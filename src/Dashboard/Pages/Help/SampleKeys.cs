@@ -7,10 +7,7 @@ namespace WebEtcd.Dashboard.Pages.Help;
 /// <summary>A few keys to try the pages with. Adding them overwrites no key, and removing them deletes no other key.</summary>
 internal sealed class SampleKeys(IKeyValueService keys)
 {
-    private const string NewFolder = "sample/";
-
-    /// <summary>Earlier releases wrote the samples here. They can still be removed.</summary>
-    private const string EarlierFolder = "/sample/";
+    public const string Folder = "sample/";
 
     /// <summary>While this key has its value, the other keys are samples too.</summary>
     private static readonly (string Name, string Value) Marker =
@@ -30,20 +27,10 @@ internal sealed class SampleKeys(IKeyValueService keys)
 
     public static int Count => All.Length;
 
-    /// <summary>Where <see cref="ExistAsync"/> has found the samples, or else where they are added.</summary>
-    public string Folder { get; private set; } = NewFolder;
-
     public async Task<bool> ExistAsync(CallContext call)
     {
-        Folder = NewFolder;
-        if (await HasMarkerAsync(NewFolder, call))
-        {
-            return true;
-        }
-
-        bool hasEarlier = await HasMarkerAsync(EarlierFolder, call);
-        Folder = hasEarlier ? EarlierFolder : NewFolder;
-        return hasEarlier;
+        RangeResponse marker = await keys.RangeAsync(new RangeRequest { Key = KeyOf(Marker.Name) }, call);
+        return marker.Kvs is [{ } found] && found.Value.ToStringUtf8() == Marker.Value;
     }
 
     /// <summary>Returns false, and writes nothing, if one of the keys exists.</summary>
@@ -73,11 +60,5 @@ internal sealed class SampleKeys(IKeyValueService keys)
         return (await keys.TxnAsync(new TxnRequest { Compare = { isSample }, Success = { deletions } }, call)).Succeeded;
     }
 
-    private async Task<bool> HasMarkerAsync(string folder, CallContext call)
-    {
-        RangeResponse marker = await keys.RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8(folder + Marker.Name) }, call);
-        return marker.Kvs is [{ } found] && found.Value.ToStringUtf8() == Marker.Value;
-    }
-
-    private ByteString KeyOf(string name) => ByteString.CopyFromUtf8(Folder + name);
+    private static ByteString KeyOf(string name) => ByteString.CopyFromUtf8(Folder + name);
 }

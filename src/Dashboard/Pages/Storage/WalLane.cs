@@ -3,7 +3,7 @@ using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Pages.Storage;
 
-/// <summary>The WAL of one member in a <see cref="WalPicture"/>. Of an earlier release it has the indexes, but no segments and sizes.</summary>
+/// <summary>The WAL of one member in a <see cref="WalPicture"/>.</summary>
 /// <param name="Released">The segments that have just left the WAL, oldest first.</param>
 /// <param name="Transfer">The snapshot that is on its way to this member, or else the last one; null for none.</param>
 public sealed record WalLane(MemberView Member, DateTimeOffset Now, IReadOnlyList<ReleasedSegment> Released, IncomingTransfer? Transfer)
@@ -97,23 +97,6 @@ public sealed record IncomingTransfer(MemberView Sender, TransferView Snapshot)
     public static IncomingTransfer? To(ClusterView view, ulong memberId) =>
         view.Members.Select(sender => From(sender, memberId)).OfType<IncomingTransfer>().MaxBy(transfer => transfer.Snapshot.StartedAt);
 
-    private static IncomingTransfer? From(MemberView sender, ulong memberId)
-    {
-        TransferView? snapshot = sender.Storage.Wal is null
-            ? FromProgress(sender, memberId)
-            : sender.Links.FirstOrDefault(link => link.MemberId == memberId)?.Transfer;
-        return snapshot is null ? null : new IncomingTransfer(sender, snapshot);
-    }
-
-    /// <summary>A leader of an earlier release reports a transfer only while it runs.</summary>
-    private static TransferView? FromProgress(MemberView sender, ulong memberId) => sender.Raft.Progress
-        .Where(progress => progress.MemberId == memberId && progress.State == "snapshot")
-        .Select(progress => new TransferView
-        {
-            Index = progress.PendingSnapshot,
-            Bytes = progress.SnapshotBytes,
-            SentBytes = progress.SnapshotBytesSent,
-            StartedAt = sender.ObservedAt,
-        })
-        .FirstOrDefault();
+    private static IncomingTransfer? From(MemberView sender, ulong memberId) =>
+        sender.Links.FirstOrDefault(link => link.MemberId == memberId)?.Transfer is { } snapshot ? new IncomingTransfer(sender, snapshot) : null;
 }

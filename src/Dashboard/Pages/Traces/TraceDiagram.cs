@@ -67,7 +67,7 @@ internal sealed class TraceDiagram
 
     public IReadOnlyList<LaneArrow> Arrows { get; }
 
-    private static bool HasNoReport(MemberTrace member) => member.Coverage is TraceCoverage.Silent or TraceCoverage.EarlierRelease;
+    private static bool HasNoReport(MemberTrace member) => member.Coverage is TraceCoverage.Silent;
 
     private static string ColorOf(TraceEventKind sending) => sending switch
     {

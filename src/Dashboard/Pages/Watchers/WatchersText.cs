@@ -57,12 +57,11 @@ internal static class WatchersText
             yield return ($"{Units.Count(report.Ended)} ended, and may have missed the change", Warning);
         }
 
-        foreach (IGrouping<UnknownReason, UnknownMember> members in report.UnknownMembers.GroupBy(member => member.Reason))
+        if (report.UnknownMembers.Count > 0)
         {
-            string names = MemberNames.Join(members.Select(member => member.Name).Order(StringComparer.Ordinal));
-            (string runs, string does, string whose) = members.Count() == 1 ? ("runs", "does", "its") : ("run", "do", "their");
-            string reason = members.Key == UnknownReason.EarlierRelease ? $"{runs} an earlier release" : $"{does} not answer";
-            yield return ($"{names} {reason}: {whose} watchers are unknown", Warning);
+            string names = MemberNames.Join(report.UnknownMembers.Select(member => member.Name).Order(StringComparer.Ordinal));
+            (string does, string whose) = report.UnknownMembers.Count == 1 ? ("does", "its") : ("do", "their");
+            yield return ($"{names} {does} not answer: {whose} watchers are unknown", Warning);
         }
     }
 

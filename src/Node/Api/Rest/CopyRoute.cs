@@ -32,7 +32,7 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, KeyReadB
     public static CopyListBody BodyOf(CopyListing listing) => new(
         listing.Copies.Select(BodyOf),
         listing.Copies[0].State.Members.Where(member => member.IsStarted).Select(member => member.Name),
-        listing.Problems.Union(listing.Faults.Select(fault => fault.Text)),
+        listing.Problems,
         StateOf(listing.Copies[0].State),
         listing.Faults.Select(fault => new BackupFaultBody(fault.Backup, fault.Revision, fault.Text)),
         listing.KeptFolders);
@@ -73,13 +73,13 @@ internal sealed class CopyRoute(RunningCopies copies, KeptFolders kept, KeyReadB
 
     private static string Hex(ulong id) => $"{id:x}";
 
-    /// <summary>A voter also names an unconfirmed leader. Otherwise the doctor of an earlier release would force a cluster that is only slow.</summary>
+    /// <summary>A voter also names an unconfirmed leader, so that doctor does not force a cluster that is only slow.</summary>
     private static MemberStateBody StateOf(MemberState state) => new(
         Hex(state.ClusterId),
         Hex(state.MemberId),
         Hex(state is { HasUnconfirmedLeader: true, Own.IsLearner: false } ? state.UnconfirmedLeaderId : state.LeaderId),
         state.HasUnconfirmedLeader,
-        state.HasStopped == true,
+        state.HasStopped,
         state.Alarms.Select(Hex),
         state.Joins == true,
         state.HasForceFlag,

@@ -69,9 +69,7 @@ internal sealed class WatchersRoute(IClientInspector inspector) : IRestRoutes
                 : $"Revision {report.Revision} was sent to {counts.Sent} of {receivers} {known}watchers.",
         ];
         sentences.AddRange(PendingClients(report).Take(MaxNamedClients));
-        sentences.AddRange(report.UnknownMembers.Select(static member => member.Reason == UnknownReason.EarlierRelease
-            ? $"Member {member.Name} runs an earlier release, so its watchers are not known."
-            : $"Member {member.Name} does not answer, so its watchers are not known."));
+        sentences.AddRange(report.UnknownMembers.Select(static member => $"Member {member.Name} does not answer, so its watchers are not known."));
         AddCount(report.Ended, "Watchers that ended while they were pending");
         if (receivers < wait.MinSent)
         {

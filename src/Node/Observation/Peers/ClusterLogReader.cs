@@ -120,7 +120,7 @@ internal sealed class ClusterLogReader(
                 member, PeerMethod.ReadLog, request, bytes => ReadPart(bytes, member, ahead), remaining, time, CancellationToken.None);
             if (answer.Value is not { } part)
             {
-                return Unread(member, answer.IsEarlierRelease ? MemberLogState.TooOld : MemberLogState.Unreachable);
+                return Unread(member, MemberLogState.Unreachable);
             }
 
             summary ??= part.Summary;

@@ -18,7 +18,6 @@ internal sealed class CredentialService(
     Proposer proposer,
     ReadIndexCoordinator reads,
     LearnerGuard learnerGuard,
-    ClusterFeatures features,
     Logins logins,
     PasswordChecker passwords,
     TokenUses uses,
@@ -77,13 +76,10 @@ internal sealed class CredentialService(
             CreatedMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             ExpiresMs = ExpiryOf(request.ExpiresAt),
         };
-        bool isInUse = state.NamedTokens.All.Any() || state.NamedTokens.RevokedIndex > 0;
-        await features.RequireAsync(ClusterFeature.NamedTokens, isInUse, context.Cancellation);
         await ProposeAsync(new NamedTokenRequest { Create = token }, context);
         return new CreatedToken(Describe(token, []), secret);
     }
 
-    /// <summary>Works with members of any release, because a leaked token must end at once.</summary>
     public async ValueTask<NamedToken> RevokeTokenAsync(TokenRevocation request, CallContext context)
     {
         (AuthState state, AuthIdentity caller) = await IdentifyAsync(context);
@@ -112,8 +108,6 @@ internal sealed class CredentialService(
                 throw new EtcdException(CredentialErrors.WrongCurrentPassword);
             }
 
-            // An earlier release applies the entry too, but without the check of the revision. A silent member is no obstacle.
-            await features.RequireAsync(ClusterFeature.OwnPasswords, isInUse: true, context.Cancellation);
             string hash = await passwords.HashAsync(request.NewPassword, context.Cancellation);
             try
             {

@@ -19,8 +19,7 @@ internal sealed class LimitService(
     StateBarrier state,
     StandbyGuard standby,
     Authorizer authorizer,
-    AuthStore auth,
-    ClusterFeatures features) : ILimitService
+    AuthStore auth) : ILimitService
 {
     public async ValueTask<IReadOnlyList<LimitStatus>> ListAsync(CallContext context)
     {
@@ -45,7 +44,6 @@ internal sealed class LimitService(
             throw new EtcdException(StatusCode.InvalidArgument, $"etcdserver: {problem}");
         }
 
-        await features.RequireAsync(ClusterFeature.FolderLimits, isInUse: guard.HasLimits, context.Cancellation);
         await proposer.ProposeAsync<EmptyResponse>(new InternalRaftRequest { FolderLimit = row }, context);
 
         // Another client may have removed the limit already.

@@ -150,7 +150,7 @@ internal sealed class RequestTracer(
         var call = new TraceCall { TraceId = session.Id, Start = start };
         PeerAnswer<TraceReport> answer = await Task.Run(() => AskAsync(trace.Id, call, session.Cancellation)).ConfigureAwait(false);
         return answer.Value is null
-            ? trace with { Coverage = answer.IsEarlierRelease ? TraceCoverage.EarlierRelease : TraceCoverage.Silent }
+            ? trace with { Coverage = TraceCoverage.Silent }
             : trace with { StartedAfter = askedAt, StartedBefore = session.Recording.Now };
     }
 
@@ -171,7 +171,7 @@ internal sealed class RequestTracer(
 
     private async Task<MemberTrace> CollectAsync(Session session, MemberTrace member, TraceSubject subject)
     {
-        if (member.Coverage is TraceCoverage.Silent or TraceCoverage.EarlierRelease)
+        if (member.Coverage is TraceCoverage.Silent)
         {
             return member;
         }

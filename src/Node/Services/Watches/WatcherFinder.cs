@@ -116,11 +116,11 @@ internal sealed class WatcherFinder(
         tally.Add(own);
         Dictionary<ulong, WatcherCounts> byMember = new() { [identity.MemberId] = own.Counts };
         List<UnknownMember> unknown = [];
-        foreach ((MemberRecord member, MemberWatchers? watchers, UnknownReason reason) in await answers)
+        foreach ((MemberRecord member, MemberWatchers? watchers) in await answers)
         {
             if (watchers is null)
             {
-                unknown.Add(new UnknownMember(member.Id, member.NameOrId(), reason));
+                unknown.Add(new UnknownMember(member.Id, member.NameOrId()));
             }
             else
             {
@@ -154,11 +154,11 @@ internal sealed class WatcherFinder(
     {
         PeerAnswer<MemberWatchers> answer = await peers.AskAsync(
             member.Id, PeerMethod.FindWatchers, WatcherMessages.Encode(query), Read, AnswerTimeout, time, cancellation);
-        return new MemberAnswer(member, answer.Value, answer.IsEarlierRelease ? UnknownReason.EarlierRelease : UnknownReason.NoAnswer);
+        return new MemberAnswer(member, answer.Value);
 
         MemberWatchers Read(ReadOnlySpan<byte> response) => WatcherMessages.DecodeWatchers(response, member.Id, member.NameOrId());
     }
 
     /// <param name="Watchers">Null if they are not known.</param>
-    private sealed record MemberAnswer(MemberRecord Member, MemberWatchers? Watchers, UnknownReason Reason);
+    private sealed record MemberAnswer(MemberRecord Member, MemberWatchers? Watchers);
 }

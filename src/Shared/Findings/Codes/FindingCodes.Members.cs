@@ -8,6 +8,14 @@ public static partial class FindingCodes
         "A member does not respond to the reporting member.")
     {
         Checks = [CheckNames.Members],
+        HiddenBy = ["member-release-too-old"],
+    };
+
+    public static FindingCode MemberReleaseTooOld { get; } = new(
+        "member-release-too-old", FindingTopic.Members, FindingScope.Member,
+        "A member is running, but the reporting member refuses it, because it runs a release before the previous one.")
+    {
+        Checks = [CheckNames.Members],
     };
 
     public static FindingCode MemberCertificateRefused { get; } = new(

@@ -48,16 +48,6 @@ public sealed class FirstStepsTests
     }
 
     [Fact]
-    public async Task The_samples_of_earlier_releases_can_be_removed()
-    {
-        await using DashboardContext context = new();
-        context.Store.Put("/sample/README", "These are sample keys. Change the others as you like. The Help page removes them again.");
-        context.Store.Put("/sample/features/dark-mode", "true");
-        await context.Open<HelpPage>("/ui/help").Find(".first-steps button.button:not([data-copy])").ClickAsync();
-        Assert.Empty(context.Store.All());
-    }
-
-    [Fact]
     public async Task Sample_keys_overwrite_nothing()
     {
         await using DashboardContext context = new();

@@ -63,7 +63,7 @@ public sealed class KeyWatchersTests : IAsyncDisposable
     [Fact]
     public void Members_that_do_not_answer_share_one_warning()
     {
-        UnknownMember[] silent = [new(3, "infra2", UnknownReason.NoAnswer), new(2, "infra1", UnknownReason.NoAnswer)];
+        UnknownMember[] silent = [new(3, "infra2"), new(2, "infra1")];
         _context.Clients.Watchers = _ => new KeyWatchersReport(0, new WatcherCounts(), []) { UnknownMembers = silent };
         Expect(_context.Open<KeysPage>(OpenKey), ".panel", "No known watchers", "infra1 and infra2 do not answer: their watchers are unknown");
     }

@@ -69,13 +69,13 @@ public sealed class LogsTests : IAsyncDisposable
         context.Logs.Member = 1;
         context.Logs.Run = 2;
         context.Logs.Write(NodeLogLevel.Info, "three");
-        context.Logs.Missing.Add(new MemberLog(2, MemberLogState.TooOld));
+        context.Logs.Missing.Add(new MemberLog(2, MemberLogState.Unreachable));
         context.Logs.Missing.Add(new MemberLog(3, MemberLogState.Unreachable));
         IRenderedComponent<LogsPage> page = context.Open<LogsPage>("/ui/logs");
         Assert.Equal(["infra0", "infra1", "infra0"], page.FindAll(".log__head .member").Select(name => name.TextContent));
         Assert.Equal(["1", "2", "1"], page.FindAll(".log__head .member").Select(name => name.GetAttribute("data-member")));
         Assert.Equal("infra0 restarted", page.Find(".log__break--restart").TextContent);
-        Assert.Equal("Missing: infra2: no answer; infra1: an older release that does not send its log", page.Find(".log-note__missing").TextContent);
+        Assert.Equal("Missing: infra1, infra2: no answer", page.Find(".log-note__missing").TextContent);
         Assert.Equal("ui/logs?member=2", page.FindAll("nav[aria-label=Members] a")[2].GetAttribute("href"));
         page = context.Open<LogsPage>("/ui/logs?member=2");
         Assert.Equal(2UL, context.Logs.AskedCluster?.MemberId);

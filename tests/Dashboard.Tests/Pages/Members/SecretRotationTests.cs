@@ -8,7 +8,7 @@ namespace WebEtcd.Dashboard.Tests.Pages.Members;
 
 /// <summary>
 /// A word describes a member: its generations, the signing one first, or - for no file. Marks: ? unreachable, c an old connection,
-/// s shows another certificate, a accepts others, x has its own generation 2, w a withdrawal, e an earlier release, u a user connected.
+/// s shows another certificate, a accepts others, x has its own generation 2, w a withdrawal, u a user connected.
 /// </summary>
 public sealed class SecretRotationTests : IAsyncDisposable
 {
@@ -49,7 +49,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
     [InlineData("12 12 1?", FindingLevel.Advice)]
     [InlineData("21 21 21", FindingLevel.Advice)]
     [InlineData("12 12x 12", FindingLevel.Warning)]
-    [InlineData("1w 1w 1e", FindingLevel.Warning)]
+    [InlineData("1w 1w 1", FindingLevel.Warning)]
     public void An_unfinished_rotation_is_a_finding(string members, FindingLevel? level) => Assert.Equal(
         level,
         ClusterFindings.Of(ViewOf(members)).SingleOrDefault(finding => finding.Code == FindingCodes.SecretFile)?.Level);
@@ -60,16 +60,16 @@ public sealed class SecretRotationTests : IAsyncDisposable
         Assert.Empty(Render("- - -").FindAll(".secret"));
         Assert.Empty(Render("21 12 -").FindAll(".command"));
         Assert.Equal(
-            ["generation 2", "generation 1", "1", "generation 1", "generation 2", "ignores them", "no secret file"],
-            Render("21w 12e -").FindAll("td").Select(cell => cell.FirstChild!.TextContent.Trim()));
+            ["generation 2", "generation 1", "1", "generation 1", "generation 2", "0", "no secret file"],
+            Render("21w 12 -").FindAll("td").Select(cell => cell.FirstChild!.TextContent.Trim()));
         Assert.Equal("webetcd tls rotate switch DIR", Render("12 12 12").Find(".command code").TextContent);
     }
 
     [Fact]
     public void Only_root_sees_the_certificates_in_use_and_whose_are_not_known()
     {
-        Assert.DoesNotContain("shop", Render("1u 1u 1e").Markup, StringComparison.Ordinal);
-        string text = Render("1u 1u 1e", isRoot: true).Find(".secret__clients").TextContent;
+        Assert.DoesNotContain("shop", Render("1u 1u 1?").Markup, StringComparison.Ordinal);
+        string text = Render("1u 1u 1?", isRoot: true).Find(".secret__clients").TextContent;
         Assert.Contains("2 on infra0, 2 on infra1", text, StringComparison.Ordinal);
         Assert.Contains("The connections of infra2 are not known", text, StringComparison.Ordinal);
     }
@@ -99,7 +99,7 @@ public sealed class SecretRotationTests : IAsyncDisposable
                     EndsAt = Views.Start.AddYears(10),
                 }),
             ],
-            KnowsWithdrawals = !word.Contains('e', StringComparison.Ordinal),
+            KnowsWithdrawals = true,
             Withdrawals = word.Count(mark => mark == 'w'),
             WithdrawalDigest = string.Concat(word.Where(mark => mark == 'w')),
             InUse = [.. word.Where(mark => mark == 'u').Select(_ => new CertificateUseView { Serial = "0A", User = "shop", Connections = 2 })],

@@ -46,7 +46,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
     [Fact]
     public void A_part_of_the_last_minutes_comes_from_memory()
     {
-        _context.Services.GetRequiredService<ClusterHistory>().Sample();
+        _context.SampleASecond();
         IRenderedComponent<MetricsPage> page = _context.Open<MetricsPage>("/ui/metrics?span=2m&until=2026-03-01T11:59:59");
         Assert.EndsWith("|", page.Find(".chart").GetAttribute("data-chart"), StringComparison.Ordinal);
         page = _context.Open<MetricsPage>("/ui/metrics?span=3m");
@@ -97,7 +97,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
         await history.ResumeAsync();
         IReadOnlyList<MemberSample> samples = history.Of(1, int.MaxValue);
         Assert.Equal(ClusterHistory.SamplesKept, samples.Count);
-        Assert.Equal(42, samples[^1].PutsPerSecond);
+        Assert.Equal(96_000_000, samples[^1].ResidentBytes);
         Assert.Equal([50, 0, 0], new[] { samples[^11], samples[^10], samples[^2] }.Select(sample => sample.PutsPerSecond));
         Assert.Single(history.Of(2, int.MaxValue));
     }

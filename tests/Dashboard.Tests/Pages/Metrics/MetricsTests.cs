@@ -105,5 +105,5 @@ public sealed class MetricsTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
-    private void Sample() => _context.Services.GetRequiredService<ClusterHistory>().Sample();
+    private void Sample() => _context.SampleASecond();
 }

@@ -149,14 +149,6 @@ public sealed class WalPictureTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_transfer_from_an_earlier_release_shows_its_progress()
-    {
-        var progress = new ProgressView { MemberId = 3, State = "snapshot", PendingSnapshot = 900, SnapshotBytes = 40 << 20, SnapshotBytesSent = 10 << 20 };
-        ClusterView view = Views.Cluster(3).With(1, member => OfEarlierRelease(member) with { Raft = member.Raft with { Progress = [progress] } });
-        Assert.Equal("10 MiB of 40 MiB", TextOf(Render(view).Find(".transfer--running .transfer__details")));
-    }
-
-    [Fact]
     public void A_paused_picture_stands_still()
     {
         IRenderedComponent<WalCard> card = Render(Views.Cluster(1));

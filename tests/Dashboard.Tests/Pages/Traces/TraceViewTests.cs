@@ -43,9 +43,9 @@ public sealed class TraceViewTests : IDisposable
     }
 
     [Fact]
-    public void A_leader_of_a_release_without_traces_has_only_the_arrows_that_others_saw()
+    public void A_leader_that_does_not_report_has_only_the_arrows_that_others_saw()
     {
-        RequestTrace trace = Change(Put(), Leader, member => member with { Coverage = TraceCoverage.EarlierRelease, Events = [] });
+        RequestTrace trace = Change(Put(), Leader, member => member with { Coverage = TraceCoverage.Silent, Events = [] });
         IRenderedComponent<TraceView> view = Show(trace with { Members = [.. trace.Members.Take(2)] });
         Assert.DoesNotContain(view.FindAll(".step__text"), step => step.TextContent.StartsWith("infra1", StringComparison.Ordinal));
         Assert.StartsWith("infra1 did not report", view.Find(".trace__gap").TextContent, StringComparison.Ordinal);

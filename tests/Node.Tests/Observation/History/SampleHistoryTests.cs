@@ -53,12 +53,12 @@ public sealed class SampleHistoryTests
         KeptSamples hours = history.Read(Start, Start.AddSeconds(3600), TimeSpan.FromHours(1));
         Assert.Equal(360, fine.Members[1].Count);
         Assert.Equal(12, thinned.Members[1].Count);
-        KeptSample peak = Assert.Single(fine.Members[1], sample => sample.Worst.PutsPerSecond > 1);
-        Assert.Equal((Start.AddSeconds(1240), 361, 3601), (peak.Average.At, peak.Average.PutsPerSecond, peak.Worst.PutsPerSecond));
-        peak = Assert.Single(thinned.Members[1], sample => sample.Worst.PutsPerSecond > 1);
-        Assert.Equal((Start.AddSeconds(1500), 13, 3601), (peak.Average.At, peak.Average.PutsPerSecond, peak.Worst.PutsPerSecond));
+        KeptSample peak = Assert.Single(fine.Members[1], sample => sample.Worst.Connections > 1);
+        Assert.Equal((Start.AddSeconds(1240), 361, 3601), (peak.Average.At, peak.Average.Connections, peak.Worst.Connections));
+        peak = Assert.Single(thinned.Members[1], sample => sample.Worst.Connections > 1);
+        Assert.Equal((Start.AddSeconds(1500), 13, 3601), (peak.Average.At, peak.Average.Connections, peak.Worst.Connections));
         KeptSample hour = Assert.Single(hours.Members[1]);
-        Assert.Equal((Start.AddHours(1), 2, 3601), (hour.Average.At, hour.Average.PutsPerSecond, hour.Worst.PutsPerSecond));
+        Assert.Equal((Start.AddHours(1), 2, 3601), (hour.Average.At, hour.Average.Connections, hour.Worst.Connections));
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class SampleHistoryTests
         Assert.Equal(Start.AddSeconds(140), next.Resume());
         Live(next, 450, 1000, _ => 1);
         KeptSamples thinned = next.Read(Start, Start.AddSeconds(900), TimeSpan.FromMinutes(5));
-        Assert.Equal([500, 1, 1], thinned.Members[1].Select(sample => sample.Worst.PutsPerSecond));
+        Assert.Equal([500, 1, 1], thinned.Members[1].Select(sample => sample.Worst.Connections));
         KeptSamples fine = next.Read(Start, Start.AddSeconds(900), TimeSpan.FromSeconds(10));
         Assert.DoesNotContain(fine.Members[1], sample => sample.Average.At > Start.AddSeconds(140) && sample.Average.At < Start.AddSeconds(450));
     }
@@ -80,7 +80,7 @@ public sealed class SampleHistoryTests
     {
         SampleHistory history = Open();
         Live(history, 1, 100, _ => 7);
-        Assert.Equal(7, Assert.Single(history.Read(Start, Start.AddSeconds(100), TimeSpan.FromHours(1)).Members[1]).Average.PutsPerSecond);
+        Assert.Equal(7, Assert.Single(history.Read(Start, Start.AddSeconds(100), TimeSpan.FromHours(1)).Members[1]).Average.Connections);
     }
 
     [Fact]
@@ -128,11 +128,11 @@ public sealed class SampleHistoryTests
         Assert.Equal(20, read.Members[1].Count);
     }
 
-    private static void Live(SampleHistory history, int from, int until, Func<int, double> puts, bool isWritten = true)
+    private static void Live(SampleHistory history, int from, int until, Func<int, double> connections, bool isWritten = true)
     {
         for (int second = from; second < until; second++)
         {
-            history.Add(Members(puts(second)), Start.AddSeconds(second));
+            history.Add(Members(connections(second)), Start.AddSeconds(second));
             if (isWritten)
             {
                 history.Flush();
@@ -140,9 +140,9 @@ public sealed class SampleHistoryTests
         }
     }
 
-    private static ClusterView Members(double puts) => new(1, 1,
+    private static ClusterView Members(double connections) => new(1, 1,
     [
-        new() { MemberId = 1, Reachable = true, ObservedAt = Start, Traffic = new TrafficView { PutsPerSecond = puts, CpuPercent = 1, RangesPerSecond = puts, ResidentBytes = 100_000_000 } },
+        new() { MemberId = 1, Reachable = true, ObservedAt = Start, Traffic = new TrafficView { ClientConnections = (int)connections, ResidentBytes = 100_000_000 } },
         new() { MemberId = 2, Reachable = false, ObservedAt = Start },
     ], [], []);
 

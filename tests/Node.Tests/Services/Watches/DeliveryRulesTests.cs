@@ -6,7 +6,7 @@ namespace WebEtcd.Node.Tests.Services.Watches;
 
 public sealed class DeliveryRulesTests
 {
-    private static readonly UnknownMember Silent = new(3, "m3", UnknownReason.NoAnswer);
+    private static readonly UnknownMember Silent = new(3, "m3");
 
     /// <param name="looks">For each look: E if the queue has the events, then the reader's round, or w while it waits.</param>
     [Theory]

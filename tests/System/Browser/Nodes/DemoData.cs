@@ -81,7 +81,8 @@ internal static class DemoData
         {
             double wave = 1 + 0.3 * Math.Sin(second / 9.0) + 0.15 * Math.Sin(second * 1.7);
             StorageView storage = steady.Members[0].Storage with { SyncCount = second, RecentSyncLatency = Views.Latency(1.1, 3.4 * wave * wave, 9.2) };
-            node.Observer.Publish(steady.With(1, member => member with { Traffic = Scaled(member.Traffic, wave), Storage = storage }));
+            TrafficView traffic = Scaled(steady.Members[0].Traffic, wave) with { Totals = node.Observer.Current.Members[0].Traffic.Totals };
+            node.Observer.Publish(node.Observer.Current.With(1, member => member with { Traffic = traffic, Storage = storage }).AfterASecond());
             node.History.Sample();
         }
 

@@ -1,13 +1,11 @@
 namespace WebEtcd.Node.Api.Rest.Bodies;
 
-/// <summary>The nullable fields of these bodies are optional in the schema, because members of earlier releases do not send them.</summary>
-/// <param name="Problems">Includes the texts of <paramref name="BackupFaults"/>, for the doctor of an earlier release.</param>
 internal sealed record CopyListBody(
     IEnumerable<CopyBody> Copies,
     IEnumerable<string> Members,
     IEnumerable<string> Problems,
-    MemberStateBody? State,
-    IEnumerable<BackupFaultBody>? BackupFaults,
+    MemberStateBody State,
+    IEnumerable<BackupFaultBody> BackupFaults,
     IEnumerable<string>? KeptFolders);
 
 internal sealed record BackupFaultBody(string Backup, long Revision, string Text);
@@ -17,7 +15,7 @@ internal sealed record MemberStateBody(
     string ClusterId,
     string MemberId,
     string LeaderId,
-    bool? UnconfirmedLeader,
+    bool UnconfirmedLeader,
     bool Stopped,
     IEnumerable<string> CorruptAlarms,
     bool Joins,

@@ -12,7 +12,7 @@ internal readonly struct KeyWatchersBody(KeyWatchersReport report)
     public int? Ended => HasRevision ? report.Ended : null;
 
     public IEnumerable<UnknownMemberBody> UnknownMembers => report.UnknownMembers.Select(static member => new UnknownMemberBody(
-        member.Name, $"{member.MemberId:x}", member.Reason == UnknownReason.EarlierRelease ? "earlier-release" : "no-answer"));
+        member.Name, $"{member.MemberId:x}", "no-answer"));
 
     public IEnumerable<WatchingProgramBody>? Programs => report.Programs?.Select(BodyOf);
 

@@ -42,7 +42,7 @@ public sealed class WaitingEditorTests : IAsyncDisposable
     {
         IRenderedComponent<KeysPage> page = await TypeAsync(LongYaml);
         Task saving = page.Find(".panel form").SubmitAsync();
-        await page.Find("textarea").ChangeAsync("a: 3\n");
+        await page.Find("textarea").ChangeAsync("a: 3");
 
         _released.SetResult(true);
         await saving;
@@ -53,7 +53,7 @@ public sealed class WaitingEditorTests : IAsyncDisposable
     [Fact]
     public async Task The_result_of_a_transaction_waits_for_its_values()
     {
-        KeyValue pair = new() { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(HardValues.Crafted["unknown-fields"](1)) };
+        KeyValue pair = new() { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(HardValues.Crafted["deep-resource"](1)) };
         TxnResponse response = new() { Responses = { new ResponseOp { ResponseRange = new() { Count = 1, Kvs = { pair } } } } };
         TakeTheTurn();
         IRenderedComponent<TxnOutcome> outcome = _context.Render<TxnOutcome>(parameters => parameters.Add(p => p.Response, response));
