@@ -22,6 +22,19 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
     /// <summary>The permissions of a user without the role root that allow writes.</summary>
     public IReadOnlyList<Permission> Writable { get; init; } = [];
 
+    /// <summary>The permissions of a user without the role root that allow reads.</summary>
+    public IReadOnlyList<Permission> Readable { get; init; } = [];
+
+    public bool MayRead(byte[] key) => IsRoot || Readable.Any(permission => permission.Covers(key));
+
+    /// <summary>Compares the permissions by value, because each read makes new lists.</summary>
+    public bool Equals(PageRights? other) => other is not null
+        && (IsRoot, ReadsKeys, WritesKeys, GrantsLeases) == (other.IsRoot, other.ReadsKeys, other.WritesKeys, other.GrantsLeases)
+        && Writable.SequenceEqual(other.Writable)
+        && Readable.SequenceEqual(other.Readable);
+
+    public override int GetHashCode() => HashCode.Combine(IsRoot, Writable.Count, Readable.Count);
+
     /// <summary>
     /// Whether pages show a finding to this user. Root sees all. Other users see what makes their requests fail or wait, the health of the members, and the
     /// limits of folders in which they write. Advice and the upkeep of the cluster are left out, because only root can act on them.
@@ -47,12 +60,9 @@ internal sealed record PageRights(bool IsRoot, bool ReadsKeys, bool WritesKeys)
             .SelectMany(user => overview.Roles.Where(role => user.Roles.Contains(role.Name)))
             .SelectMany(role => role.Permissions)];
         Permission[] writable = [.. permissions.Where(permission => permission.PermType != Permission.Types.Type.Read)];
-        return new PageRights(
-            false,
-            !overview.IsEnabled || permissions.Any(permission => permission.PermType != Permission.Types.Type.Write),
-            !overview.IsEnabled || writable.Length > 0)
-        {
-            Writable = writable,
-        };
+        Permission[] readable = [.. permissions.Where(permission => permission.PermType != Permission.Types.Type.Write)];
+
+        // Authentication may have been turned off since the first question.
+        return overview.IsEnabled ? new PageRights(false, readable.Length > 0, writable.Length > 0) { Writable = writable, Readable = readable } : All;
     }
 }

@@ -12,22 +12,36 @@ namespace WebEtcd.Dashboard.Security;
 internal sealed class PageUser(IServiceProvider services)
 {
     private CallOrigin? _origin;
+    private PageRights _assumedRights = PageRights.All;
+    private PageRights? _readRights;
 
     public event Action? RightsChanged;
 
     /// <summary>The rights as the menu has last read them. Set them only on the thread that renders.</summary>
     public PageRights Rights
     {
-        get;
+        get => _readRights ?? _assumedRights;
         set
         {
-            if (field != value)
+            bool isOther = Rights != value;
+            RightsVersion += isOther && _readRights is not null ? 1 : 0;
+            _readRights = value;
+            if (isOther)
             {
-                field = value;
                 RightsChanged?.Invoke();
             }
         }
-    } = PageRights.All;
+    }
+
+    /// <summary>Increases when a read finds other rights than the read before it. The first read is as new as the data of the page.</summary>
+    public int RightsVersion { get; private set; }
+
+    /// <summary>Until the first read has ended, hides what only root sees from other users. That read can wait for the leader.</summary>
+    public void AssumeRoot(bool isRoot)
+    {
+        _assumedRights = PageRights.All with { IsRoot = isRoot };
+        RightsChanged?.Invoke();
+    }
 
     /// <summary>The user of a download. The framework sets the authentication state only for requests that render a page, so this method sets it.</summary>
     public static PageUser Of(HttpContext http)

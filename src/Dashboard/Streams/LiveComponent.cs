@@ -21,6 +21,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     private readonly RequestSequence _navigations = new();
     private (string? Cluster, string? Copy, bool IsCopy) _renderedRefusals;
     private bool? _isRoot;
+    private int _rightsVersion;
     private PageServices? _pageServices;
     private PageUser _user = null!;
     private IJSRuntime _script = null!;
@@ -48,6 +49,9 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
 
     /// <summary>The session token of the user; null when authentication is off.</summary>
     private protected string? Token => _user.Token;
+
+    /// <inheritdoc cref="PageUser.Rights"/>
+    private protected PageRights UserRights => _user.Rights;
 
     private PageServices ServicesOfCircuit => _pageServices ??= Services.GetRequiredService<PageServices>();
 
@@ -200,6 +204,7 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
         _followService = Find<IFollowService>();
         _console = Services.FindConsole();
         _user = Services.GetRequiredService<PageUser>();
+        _rightsVersion = _user.RightsVersion;
         _script = Services.GetRequiredService<IJSRuntime>();
         _navigation = Services.GetRequiredService<NavigationManager>();
         _secretsChoice = ServicesOfCircuit.SecretsChoice;
@@ -243,10 +248,11 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
     /// <summary>Called when the user shows or hides secrets. A list reads its values again here. The component renders afterwards.</summary>
     private protected virtual Task SecretsToggledAsync() => Task.CompletedTask;
 
-    /// <summary>Called after <see cref="FollowRootAsync"/>, when the user has gained or lost the role root. The component renders afterwards.</summary>
-    private protected virtual void RootChanged()
-    {
-    }
+    /// <summary>
+    /// Called when the user's permissions have changed, which raises no revision. A component reads its rights and its data again here, or
+    /// makes that due for <see cref="ClusterChangedAsync"/>, which follows. The component renders afterwards.
+    /// </summary>
+    private protected virtual Task RightsChangedAsync() => Task.CompletedTask;
 
     public async ValueTask DisposeAsync()
     {
@@ -272,11 +278,18 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
             StateHasChanged();
         }
 
+        bool hasOtherRights = _rightsVersion != _user.RightsVersion;
+        _rightsVersion = _user.RightsVersion;
+
         // The menu reads the rights at intervals, so either answer can be the older one.
         if (_isRoot is { } wasRoot && wasRoot != _user.Rights.IsRoot && await MayActAsRootAsync() != wasRoot)
         {
-            _isRoot = !wasRoot;
-            RootChanged();
+            (_isRoot, hasOtherRights) = (!wasRoot, true);
+        }
+
+        if (hasOtherRights)
+        {
+            await RightsChangedAsync();
             StateHasChanged();
         }
 

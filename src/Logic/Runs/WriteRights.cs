@@ -51,8 +51,7 @@ public sealed class WriteRights
     {
         foreach (Permission permission in _writable ?? [])
         {
-            int comparison = key.SequenceCompareTo(permission.Key.Span);
-            if (permission.RangeEnd.IsEmpty ? comparison == 0 : comparison >= 0 && (permission.RangeEnd.Span is [0] || key.SequenceCompareTo(permission.RangeEnd.Span) < 0))
+            if (permission.Covers(key))
             {
                 return true;
             }

@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using System.Net;
+using System.Net.Http.Json;
 using System.Net.Sockets;
+using System.Text.Json.Nodes;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.Testing.Network;
 
@@ -109,6 +111,25 @@ public sealed class ConsoleTests : IDisposable
         Assert.Matches(@"is etcd 3\.4\.\d+ with 1 member and \d+ KiB", end.Errors);
         Assert.DoesNotContain(Password, end.Errors, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFileSystemEntries(Temp));
+    }
+
+    [Fact]
+    public async Task A_login_that_is_refused_later_is_not_called_a_stopped_member()
+    {
+        await using ServerNode etcd = await ServerNode.StartAsync(ServerProgram.Etcd(), _directory["etcd"], "--bcrypt-cost=4");
+        await EnableAuthenticationAsync(etcd);
+        using var console = ConsoleProcess.Launch(Temp, [$"127.0.0.1:{etcd.Ports.Client}", "--user", "root"], input: Password + "\n");
+        await console.OpenAsync();
+        await console.WaitForTextAsync("/ui", "n1 is leader");
+
+        using HttpClient http = new() { BaseAddress = new Uri(etcd.Ports.ClientUrl) };
+        using HttpResponseMessage login = await http.PostAsJsonAsync("/v3/auth/authenticate", new { name = "root", password = Password }, Cancellation);
+        JsonNode answer = JsonNode.Parse(await login.Content.ReadAsStringAsync(Cancellation))!;
+        http.DefaultRequestHeaders.TryAddWithoutValidation("Authorization", (string?)answer["token"]);
+        using HttpResponseMessage change = await http.PostAsJsonAsync("/v3/auth/user/changepw", new { name = "root", password = "other" }, Cancellation);
+        change.EnsureSuccessStatusCode();
+
+        await console.WaitForTextAsync("/ui", "Login refused");
     }
 
     private static async Task AssertClosedAsync(ConsoleProcess console)

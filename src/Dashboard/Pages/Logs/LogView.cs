@@ -59,6 +59,7 @@ internal sealed class LogView(IClusterLogService logs, INodeLogService level, Ti
         catch (EtcdException e)
         {
             Error = e.Error;
+            Page = Error == EtcdErrors.PermissionDenied ? null : Page;
             return errorBefore != Error;
         }
     }

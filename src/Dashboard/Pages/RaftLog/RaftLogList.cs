@@ -59,6 +59,10 @@ internal sealed class RaftLogList(IRaftLogService log)
         catch (EtcdException e)
         {
             Error = e.Error;
+            if (Error == EtcdErrors.PermissionDenied)
+            {
+                (Marks, Entries) = (null, []);
+            }
         }
     }
 }

@@ -21,6 +21,7 @@ internal sealed class SettingsView(INodeSettingsService settings)
         catch (EtcdException e)
         {
             Error = e.Error;
+            Configuration = Error == EtcdErrors.PermissionDenied ? null : Configuration;
         }
     }
 

@@ -36,6 +36,10 @@ internal sealed class WatchersList(IClientInspector inspector, TimeProvider time
         catch (EtcdException e)
         {
             Error = e.Error;
+            if (Error == EtcdErrors.PermissionDenied)
+            {
+                (Watches, Connections) = (null, null);
+            }
         }
     }
 

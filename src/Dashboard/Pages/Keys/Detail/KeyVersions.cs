@@ -140,6 +140,11 @@ internal sealed class KeyVersions(IKeyBrowserService browser, IKeyValueService k
         catch (EtcdException e)
         {
             Error = e.Error;
+            if (Error == EtcdErrors.PermissionDenied)
+            {
+                (Changes, _changes, _nextBefore) = (null, [], 0);
+                (Selected, Base, Value, BaseValue) = (null, null, null, null);
+            }
         }
     }
 }
