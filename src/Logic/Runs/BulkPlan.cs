@@ -34,6 +34,9 @@ public enum PlannedChange
 
     /// <summary>The key has the only copy of a value, whose earlier key cannot come back.</summary>
     OnlyCopy,
+
+    /// <summary>The key has a lease now, so it belongs to a running program. A prune or a restore by REST spares it.</summary>
+    Leased,
 }
 
 /// <summary>One key of a plan.</summary>
@@ -56,6 +59,9 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
 
     /// <summary>The new value only counts as invalid, because it is too long to check.</summary>
     public bool IsUnchecked { get; init; }
+
+    /// <summary>The format that the extension of a new key names, if its value is not valid in it; otherwise null. It may be a template.</summary>
+    public ValueFormat? LooksInvalid { get; init; }
 
     /// <summary>The different changes that a replacement makes in the value, without secrets; empty for other plans.</summary>
     public IReadOnlyList<WordChange> Words { get; init; } = [];

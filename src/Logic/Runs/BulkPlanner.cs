@@ -40,11 +40,8 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
     public async Task<BulkPlan> DeleteAsync(KeyScope scope, CallContext call)
     {
         KeyReader reader = new(keys) { MostKeys = rules.MostKeys };
-        List<PlannedKey> plannedKeys = await reader.ReadAsync(scope, keysOnly: true, kv => new PlannedKey(kv.Key.ToByteArray(), PlannedChange.Deleted, kv.ModRevision, 0), call);
-        return new BulkPlan(RunKind.Delete, reader.Revision, [.. plannedKeys.Select(key => rules.MayDelete(key.Key) ? key : key with { Change = PlannedChange.Forbidden })])
-        {
-            Action = new RunAction { Delete = RunIntents.Of(scope) },
-        };
+        List<PlannedKey> plannedKeys = await reader.ReadAsync(scope, keysOnly: true, PlanDeletion, call);
+        return new BulkPlan(RunKind.Delete, reader.Revision, plannedKeys) { Action = new RunAction { Delete = RunIntents.Of(scope) } };
     }
 
     /// <param name="target">Replaces the folder of the scope in the names of the copies.</param>
@@ -93,12 +90,49 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
     }
 
     /// <summary>Adds the deletions of the keys of a scope that the plan does not have.</summary>
-    public async Task<BulkPlan> AddOtherKeysAsync(BulkPlan plan, KeyScope scope, CallContext call)
+    /// <param name="sparesLeased">Keys with a lease are listed, and stay.</param>
+    /// <exception cref="EtcdException">The scope cannot be read, or has too many other keys.</exception>
+    public async Task<BulkPlan> AddOtherKeysAsync(BulkPlan plan, KeyScope scope, CallContext call, bool sparesLeased = false)
     {
-        BulkPlan deletions = await DeleteAsync(scope with { Revision = plan.Revision }, call);
-        PlannedKey[] all = [.. plan.Keys.Concat(deletions.Keys).DistinctBy(key => KeyText.Format(key.Key))];
+        HashSet<ByteString> planned = [.. plan.Keys.Select(key => UnsafeByteOperations.UnsafeWrap(key.Key))];
+        KeyReader reader = new(keys, plan.Revision) { MostKeys = rules.MostKeys, ReadsLeases = sparesLeased, IsWanted = kv => !planned.Contains(kv.Key) };
+        List<PlannedKey> others = await reader.ReadAsync(
+            scope, keysOnly: true, kv => sparesLeased && kv.Lease != 0 ? PlanDeletion(kv) with { Change = PlannedChange.Leased } : PlanDeletion(kv), call);
+        PlannedKey[] all = [.. plan.Keys, .. others];
         Array.Sort(all, static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
-        return plan.With(all) with { Revision = deletions.Revision };
+        return plan.With(all) with { Revision = reader.Revision };
+    }
+
+    /// <summary>Plans to make a folder equal to a file, except for the keys with a lease that the file lacks.</summary>
+    /// <exception cref="EtcdException">The folder cannot be read as a whole, or the file does not seem to be meant for it.</exception>
+    /// <exception cref="InvalidDataException">The file has no keys.</exception>
+    public async Task<BulkPlan> PruneAsync(KeyFile file, FolderChange target, CallContext call)
+    {
+        if (file.Count == 0)
+        {
+            throw new InvalidDataException("This file has no keys, so prune would empty the folder. To do that, send a DELETE with 'prefix'.");
+        }
+
+        BulkPlan import = await ImportAsync(file, target, overwrites: true, call);
+        BulkPlan plan = await AddOtherKeysAsync(import, KeyScope.Of(target.To), call, sparesLeased: true);
+        if (import.Keys.All(key => key.ModRevision == 0)
+            && plan.Keys.FirstOrDefault(key => key is { ModRevision: > 0, Change: not PlannedChange.Leased }) is { } deleted)
+        {
+            FolderChange best = target.BestFor(file, plan.Keys.Where(key => key.ModRevision > 0).Select(key => key.Key));
+            string from = ReferenceEquals(best, target) ? "from=FOLDER" : $"from={KeyText.Format(best.From)}";
+            string created = KeyText.Format(import.Keys[0].Key);
+            throw new EtcdException(
+                StatusCode.FailedPrecondition,
+                $"None of the keys that the file gives exists, so its names probably do not line up with {KeyText.Format(target.To)}: "
+                + $"it would create {created} and delete {KeyText.Format(deleted.Key)}. Nothing was written. "
+                + $"To say which leading folder of the file's names stands for {KeyText.Format(target.To)}, add '{from}'. "
+                + $"Only if {created} is really meant, import the file once without prune. The next prune then deletes the old keys.");
+        }
+
+        // An import of the same file without prune must not count as the end of an unfinished prune.
+        RunAction action = new(import.Action);
+        action.File.Hash = ByteString.CopyFrom(SHA256.HashData(action.File.Hash.Span));
+        return plan with { Action = action };
     }
 
     public async Task<BulkPlan> ImportAsync(KeyFile file, FolderChange target, bool overwrites, CallContext call)
@@ -112,13 +146,25 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
 
         byte[][] names = [.. values.Select(value => target.KeyOf(value.Name))];
         List<ExistingKey?> existing = await reader.ReadAsync(names, ExistingKey.Of, call);
-        BulkPlan plan = new(RunKind.Import, reader.Revision, [.. values.Select((value, i) =>
-            new PlannedKey(names[i], ChangeOf(names[i], existing[i], SHA256.HashData(value.Value), overwrites), existing[i]?.ModRevision ?? 0, value.Value.Length)
-            {
-                Value = UnsafeByteOperations.UnsafeWrap(value.Value),
-            })]);
+        BulkPlan plan = new(RunKind.Import, reader.Revision, [.. values.Select((value, i) => PlanImport(names[i], value.Value, existing[i], overwrites))]);
         plan.CheckSizes(rules.MostWrittenBytes);
         return plan with { Action = RunIntents.OfImport(plan.Keys, target.To) };
+    }
+
+    private PlannedKey PlanDeletion(KeyValue kv)
+    {
+        byte[] name = kv.Key.ToByteArray();
+        return new PlannedKey(name, rules.MayDelete(name) ? PlannedChange.Deleted : PlannedChange.Forbidden, kv.ModRevision, 0);
+    }
+
+    private PlannedKey PlanImport(byte[] name, byte[] value, ExistingKey? existing, bool overwrites)
+    {
+        byte[] digest = SHA256.HashData(value);
+
+        // An equal value needs no permission to write, so a reader can check a folder for drift. A masked value cannot be compared.
+        bool isEqual = existing is not null && existing.Digest.AsSpan().SequenceEqual(digest) && !rules.IsMasked(name);
+        PlannedChange change = isEqual ? PlannedChange.Unchanged : ChangeOf(name, existing, digest, overwrites);
+        return new PlannedKey(name, change, existing?.ModRevision ?? 0, value.Length) { Value = UnsafeByteOperations.UnsafeWrap(value) };
     }
 
     private PlannedKey PlanCopy(Source source, byte[] name, ExistingKey? existing, CopyOptions options)

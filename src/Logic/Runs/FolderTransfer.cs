@@ -3,7 +3,6 @@ using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Values;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -29,7 +28,8 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     /// <summary>Compares a file with the store, and writes nothing.</summary>
     /// <param name="fileName">Its ending names the format; without one, the format is detected.</param>
     /// <exception cref="InvalidDataException">The file cannot be read.</exception>
-    public async Task<FolderImport> PlanImportAsync(string fileName, byte[] content, byte[] folder, ImportOptions options, CallContext call)
+    public async Task<(BulkPlan Plan, KeyFile File)> PlanImportAsync(
+        string fileName, byte[] content, byte[] folder, ImportOptions options, CallContext call)
     {
         ArgumentNullException.ThrowIfNull(options);
         KeyFile file = await ValueThreads.RunAsideAsync(() => KeyFiles.Read(fileName, content, conversions.MostBytes), call.Cancellation);
@@ -41,11 +41,12 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
         }
 
         FolderChange target = options.From is { } from ? new FolderChange(from, folder) : FolderChange.Of(file, folder);
-        BulkPlan plan = await new BulkPlanner(keys, await runs.RulesAsync(call)).ImportAsync(file, target, options.Overwrites, call);
-        return new FolderImport(runs, plan, await DescribeAsync(plan, options, call), options.IsDryRun) { Repeated = file.Repeated };
+        BulkPlanner planner = new(keys, await runs.RulesAsync(call));
+        BulkPlan plan = options.Prunes ? await planner.PruneAsync(file, target, call) : await planner.ImportAsync(file, target, options.Overwrites, call);
+        return (await new SyntaxMarks(keys) { MarksNewKeys = options.IsDryRun }.AddToAsync(plan, call), file);
     }
 
-    /// <summary>Treats another plan with new values like an import.</summary>
+    /// <summary>Describes the plan of an import, or another plan with new values.</summary>
     public async Task<FolderImport> PrepareAsync(BulkPlan plan, ImportOptions options, CallContext call) =>
         new(runs, plan, await DescribeAsync(plan, options, call), options.IsDryRun);
 
@@ -60,7 +61,7 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
         foreach (PlannedKey key in plan.Keys.Where(key => key.Change != PlannedChange.Unchanged))
         {
             string[]? diff = null;
-            if (options.IsDryRun && comparedBytes < MaxComparedBytes && characters < MaxDiffCharacters)
+            if (options.IsDryRun && key.Change != PlannedChange.Leased && comparedBytes < MaxComparedBytes && characters < MaxDiffCharacters)
             {
                 ByteString? current = key.ModRevision == 0 ? null : await history.ReadAsync(key.Key, plan.Revision, call);
 
@@ -69,7 +70,12 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
                 characters += diff.Sum(line => line.Length);
             }
 
-            described.Add(new ImportedKey(key.Key, WordOf(key.Change), diff));
+            described.Add(new ImportedKey(key.Key, PlanWords.RestAction(key.Change), diff)
+            {
+                Breaks = key.Breaks,
+                IsUnchecked = key.IsUnchecked,
+                LooksInvalid = key.LooksInvalid,
+            });
         }
 
         return described;
@@ -77,14 +83,6 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
 
     private static string TextOf(DiffLine line) =>
         line.Kind switch { DiffKind.Removed => "-", DiffKind.Added => "+", DiffKind.Skipped => "@ ", _ => " " } + line.Text;
-
-    private static string WordOf(PlannedChange change) => change switch
-    {
-        PlannedChange.New => "create",
-        PlannedChange.Changed => "update",
-        PlannedChange.Kept => "keep",
-        _ => "forbidden",
-    };
 }
 
 /// <summary>An import that has been compared with the store.</summary>
@@ -103,8 +101,7 @@ internal sealed class FolderImport
         _isDryRun = isDryRun;
     }
 
-    /// <summary>The number of names that the file repeats. Their last value counts.</summary>
-    public int Repeated { get; init; }
+    public BulkPlan Plan => _plan;
 
     /// <summary>The memory of names, values and differences.</summary>
     public long Bytes =>
@@ -114,23 +111,22 @@ internal sealed class FolderImport
     public async Task<ImportResult> RunAsync(CallContext call)
     {
         ArgumentNullException.ThrowIfNull(call);
-        ImportResult result = new(_plan.Revision, 0, 0, _plan.Count(PlannedChange.Unchanged), _differences, null);
+        ImportResult result = new(_plan.Revision, 0, 0, _plan.Count(PlannedChange.Unchanged), _differences);
         if (_isDryRun)
         {
             return result with { Steps = _runs.Forecast(_plan), DryPlan = _plan };
         }
 
         BulkRunner runner = await _runs.RunAsync(_plan, call);
-        HashSet<string> skipped = [.. runner.SkippedKeys.Select(key => KeyText.Format(key))];
+
+        // The runner reports the arrays of the plan.
+        HashSet<byte[]> skipped = [.. runner.SkippedKeys];
         return result with
         {
             Written = runner.Progress.Done,
             Skipped = runner.Progress.Skipped,
-            Keys = [.. _differences.Select(key => skipped.Contains(KeyText.Format(key.Key)) ? key with { Action = "skipped" } : key)],
-            Failure = runner.Failure,
-            FailureText = runner.FailureText,
-            Revisions = runner.Revisions,
-            Mark = runner.Mark,
+            Keys = [.. _differences.Select(key => skipped.Contains(key.Key) ? key with { Action = "skipped" } : key)],
+            Runner = runner,
         };
     }
 }
@@ -140,27 +136,37 @@ public sealed record ExportedFile(string Name, ReadOnlyMemory<byte> Content, int
 /// <param name="Overwrites">Replace existing keys that have other values.</param>
 /// <param name="ShowsSecrets">Show secrets in the differences of a dry run.</param>
 /// <param name="From">The folder in the file that the folder of the import replaces; null for the default of <see cref="FolderChange.Of"/>.</param>
-public sealed record ImportOptions(bool IsDryRun, bool Overwrites, bool ShowsSecrets, byte[]? From = null);
+public sealed record ImportOptions(bool IsDryRun, bool Overwrites, bool ShowsSecrets, byte[]? From = null)
+{
+    /// <summary>Delete the keys of the folder that the file lacks.</summary>
+    public bool Prunes { get; init; }
+}
 
 /// <param name="Keys">The keys of the file that differ from the store.</param>
-/// <param name="Failure">The error that ended the run early; null if there was none.</param>
-public sealed record ImportResult(long Revision, int Written, int Skipped, int Unchanged, IReadOnlyList<ImportedKey> Keys, EtcdError? Failure)
+internal sealed record ImportResult(long Revision, int Written, int Skipped, int Unchanged, IReadOnlyList<ImportedKey> Keys)
 {
-    /// <summary>Null for a dry run.</summary>
-    public RunMark? Mark { get; init; }
+    /// <summary>The run, which has ended; null for a dry run.</summary>
+    public BulkRunner? Runner { get; init; }
 
     /// <summary>Null outside a dry run.</summary>
     public StepForecast? Steps { get; init; }
 
     /// <summary>Null outside a dry run.</summary>
-    internal BulkPlan? DryPlan { get; init; }
+    public BulkPlan? DryPlan { get; init; }
 
     /// <inheritdoc cref="BulkRunner.Revisions"/>
-    public (long First, long Last) Revisions { get; init; }
-
-    /// <inheritdoc cref="BulkRunner.FailureText"/>
-    public string? FailureText { get; init; }
+    public (long First, long Last) Revisions => Runner?.Revisions ?? default;
 }
 
 /// <param name="Diff">The lines of the difference, each after its sign; null outside a dry run, and beyond its limits.</param>
-public sealed record ImportedKey(byte[] Key, string Action, IReadOnlyList<string>? Diff);
+public sealed record ImportedKey(byte[] Key, string Action, IReadOnlyList<string>? Diff)
+{
+    /// <inheritdoc cref="PlannedKey.Breaks"/>
+    public ValueFormat? Breaks { get; init; }
+
+    /// <inheritdoc cref="PlannedKey.IsUnchecked"/>
+    public bool IsUnchecked { get; init; }
+
+    /// <inheritdoc cref="PlannedKey.LooksInvalid"/>
+    public ValueFormat? LooksInvalid { get; init; }
+}

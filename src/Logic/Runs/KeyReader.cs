@@ -14,11 +14,20 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
     private const int KeysPerRange = 200;
     private const int KeysPerTxn = 32;
 
+    /// <summary>After the first answer, this member is known to have the revision.</summary>
+    private bool _isLocal;
+
     /// <summary>The revision of all reads; 0 before the first response, unless the constructor got a revision.</summary>
     public long Revision { get; private set; } = revision;
 
     /// <summary>The most keys of a scope.</summary>
     public int MostKeys { get; init; } = KeyRules.LeastMostKeys;
+
+    /// <summary>Whether a scope that is read without values has the leases of its keys. That takes a read of each leased key's record.</summary>
+    public bool ReadsLeases { get; init; }
+
+    /// <summary>Selects the keys of a scope. Only these count against <see cref="MostKeys"/>.</summary>
+    public Func<KeyValue, bool> IsWanted { get; init; } = static _ => true;
 
     /// <summary>Reads the keys of a scope, in key order.</summary>
     /// <exception cref="EtcdException">The keys cannot be read, or there are too many.</exception>
@@ -36,7 +45,7 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
                 RangeRequest range = new()
                 {
                     Key = next, RangeEnd = end, Revision = Revision, Limit = KeysPerRange, KeysOnly = keysOnly,
-                    MayOmitLeases = true, MayOmitCount = true,
+                    MayOmitLeases = !ReadsLeases, MayOmitCount = true,
                 };
                 RangeResponse page = await CallAsync(
                     () => keys.RangeAsync(range, call),
@@ -44,7 +53,7 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
                     : name.Length == 0 ? "all keys. Choose a folder that you may read"
                     : $"every key that starts with {KeyText.Format(name)}");
                 Revision = Revision > 0 ? Revision : page.Header.Revision;
-                results.AddRange(page.Kvs.Where(kv => scope.Contains.Length == 0 || kv.Key.Span.IndexOf(scope.Contains) >= 0).Select(convert));
+                results.AddRange(page.Kvs.Where(kv => kv.Key.Span.IndexOf(scope.Contains) >= 0 && IsWanted(kv)).Select(convert));
                 if (results.Count > MostKeys)
                 {
                     throw new EtcdException(StatusCode.InvalidArgument, $"These are more than {Units.Count(MostKeys)} keys. Select their subfolders one by one.");
@@ -65,15 +74,13 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
         foreach (byte[][] chunk in names.Chunk(KeysPerTxn))
         {
             TxnRequest txn = new();
-
-            // After the first answer, this member is known to have the revision.
-            bool isLocal = results.Count > 0;
             txn.Success.Add(chunk.Select(name => new RequestOp
             {
-                RequestRange = new RangeRequest { Key = ByteString.CopyFrom(name), Revision = Revision, Serializable = isLocal },
+                RequestRange = new RangeRequest { Key = ByteString.CopyFrom(name), Revision = Revision, Serializable = _isLocal },
             }));
             TxnResponse answer = await ReadAsync(txn, call);
             Revision = Revision > 0 ? Revision : answer.Header.Revision;
+            _isLocal = true;
             results.AddRange(answer.Responses.Select(result => result.ResponseRange.Kvs.FirstOrDefault() is { } kv ? convert(kv) : null));
         }
 

@@ -47,6 +47,21 @@ internal static class PlanWords
         _ => change.ToString().ToLowerInvariant(),
     };
 
+    /// <summary>The action of a key in the answers of the REST API.</summary>
+    public static string RestAction(PlannedChange change) => change switch
+    {
+        PlannedChange.New => "create",
+        PlannedChange.Changed or PlannedChange.Unchanged => "update",
+        PlannedChange.Deleted => "delete",
+        PlannedChange.Kept => "keep",
+        PlannedChange.ChangedSince => "changedSince",
+        PlannedChange.OnlyCopy => "onlyCopy",
+        PlannedChange.LeaseEnded => "leaseEnded",
+        PlannedChange.LockReleased => "lockReleased",
+        PlannedChange.Leased => "leased",
+        _ => "forbidden",
+    };
+
     /// <summary>The colour of a row's tag.</summary>
     public static string Tone(PlannedChange change) => change switch
     {

@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -44,6 +45,14 @@ internal sealed class RestorePlanner(IKeyBrowserService browser, EarlierVersions
         {
             throw new EtcdException(Compacted);
         }
+    }
+
+    /// <summary>Leaves the keys alone that have a lease now, because their programs would not register again.</summary>
+    public static async Task<BulkPlan> SpareLeasedAsync(IKeyValueService keys, BulkPlan plan, CallContext call)
+    {
+        List<KeyValue?> current = await new KeyReader(keys, plan.Revision).ReadAsync(
+            [.. plan.Keys.Select(key => key.Key)], static kv => new KeyValue { Lease = kv.Lease }, call);
+        return plan.With([.. plan.Keys.Zip(current, static (key, now) => now is { Lease: not 0 } ? key with { Change = PlannedChange.Leased } : key)]);
     }
 
     /// <summary>Plans to reverse the change that a key had since the restored revision.</summary>

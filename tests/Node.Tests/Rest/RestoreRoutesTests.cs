@@ -69,7 +69,10 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
         string[] actions = ["/prod/changed update", "/prod/gone create", "/prod/new delete"];
         Assert.Equal(actions, ActionsOf(await SendAsync("restore//prod?dryRun", backup)));
         Assert.Equal(before, await AllAsync());
-        Answer restored = await SendAsync("restore//prod", backup);
+        long now = (await ReadAllAsync()).Header.Revision;
+        Assert.Equal(412, (await SendAsync($"restore//prod?unchangedSince={now - 1}", backup)).Status);
+        Answer restored = await SendAsync($"restore//prod?unchangedSince={now}", backup);
+        Assert.Equal(now, restored.Json.GetProperty("revision").GetInt64());
         Assert.Equal(actions, ActionsOf(restored));
         Assert.Equal(3, restored.Json.GetProperty("written").GetInt32());
         Assert.Equal(restored.Json.GetProperty("firstRevision").GetInt64(), restored.Json.GetProperty("lastRevision").GetInt64());

@@ -62,6 +62,37 @@ public sealed class DocumentTests
         Assert.DoesNotContain("/api/v1", gateway, StringComparison.Ordinal);
     }
 
+    /// <summary>The sentences are attributes, which the native binary must keep.</summary>
+    [Fact]
+    public async Task The_description_has_allowed_values_and_explains_the_fields_of_bulk_operations()
+    {
+        Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no such API");
+        using TestDirectory directory = new();
+        await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
+        JsonElement description = (await ApiDescription.ReadAsync(node)).Root;
+        JsonElement FieldsOf(string body) => description.GetProperty("components").GetProperty("schemas").GetProperty(body).GetProperty("properties");
+        static string ValuesOf(JsonElement schema) =>
+            schema.TryGetProperty("enum", out JsonElement values) ? string.Join(' ', values.EnumerateArray()) : "";
+
+        const string Bodies = "Problem ImportResult ImportedKey NewReplacement ReplaceResult ReplacedKey WordChange RestoreResult RestoredKey "
+            + "RunResult RunFolder RunSteps";
+        Assert.DoesNotContain(Bodies.Split(' ').SelectMany(body => FieldsOf(body).EnumerateObject()), field => !field.Value.TryGetProperty("description", out _));
+        Assert.Equal("= != < >", ValuesOf(FieldsOf("TxnCondition").GetProperty("is")));
+
+        (string Name, JsonElement Schema)[] parameters =
+        [
+            .. description.GetProperty("paths").EnumerateObject()
+                .SelectMany(path => path.Value.EnumerateObject())
+                .SelectMany(operation => operation.Value.TryGetProperty("parameters", out JsonElement all) ? [.. all.EnumerateArray()] : Array.Empty<JsonElement>())
+                .Select(parameter => (parameter.GetProperty("name").GetString()!, parameter.GetProperty("schema"))),
+        ];
+        Assert.DoesNotContain(parameters, parameter => parameter.Schema.GetProperty("type").ValueEquals("integer") && !parameter.Schema.TryGetProperty("minimum", out _));
+        Assert.Equal(
+            ["by", "format", "in", "invalid", "kind", "period", "way"],
+            parameters.Where(parameter => ValuesOf(parameter.Schema) != "").Select(parameter => parameter.Name).Distinct().Order());
+        Assert.Equal("keep write", ValuesOf(parameters.First(parameter => parameter.Name == "invalid").Schema));
+    }
+
     [Fact]
     public async Task The_examples_of_the_gateway_run_in_the_order_of_its_description()
     {

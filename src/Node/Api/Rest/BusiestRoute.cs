@@ -30,9 +30,9 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
             .WithDescription("It counts the writes of the whole cluster, and says what keeps changing in the busiest keys.")
             .WithParameters(
                 prefix,
-                Text("period", "10s, 1m, 10m or 1h; default 1m."),
-                Text("by", "The order: writes, bytes or growth; default writes."),
-                Number("limit", "Number of rows in each list, 1 to 100; default 10."),
+                Choice("period", "The time that is counted; default 1m.", "10s", "1m", "10m", "1h"),
+                Choice("by", "The order; default writes.", "writes", "bytes", "growth"),
+                Number("limit", "Number of rows in each list, 1 to 100; default 10.").Within(1, BusiestQuery.MaxLimit),
                 Text("user", "The user who made the changes."),
                 Text("address", "The client's address, or its beginning, such as 10.0."),
                 Text("client", "Part of the client's User-Agent."),

@@ -12,8 +12,8 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>
-/// Does what all routes of <c>/api/v1</c> share: it counts the call, checks leader, sign-in, the names of parameters and unused
-/// bodies, and sends errors as problems. It runs before the parameters of a handler are bound, which an endpoint filter would not.
+/// Does what all routes of <c>/api/v1</c> share: it counts the call, checks leader, sign-in, the names of parameters, conditional
+/// headers and unused bodies, and sends errors as problems. It runs before the parameters of a handler are bound, which an endpoint filter would not.
 /// </summary>
 /// <param name="spans">Null while tracing is off.</param>
 internal sealed class CallFilter(
@@ -66,6 +66,7 @@ internal sealed class CallFilter(
                 call.Query.AllowParameters(known);
             }
 
+            ConditionalHeaders.Refuse(call, rules.UnsupportedConditions, rules.KnownParameters);
             if (rules.RefusesBody)
             {
                 await UnusedBody.RequireBlankAsync(call);

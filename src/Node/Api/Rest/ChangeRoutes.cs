@@ -43,14 +43,14 @@ internal sealed class ChangeRoutes(
                 Text("to", "The last revision, or a time."),
                 Text("user", "The user who made the change."),
                 Text("address", "The client's address, or its beginning, such as 10.0."),
-                Text("way", "grpc, rest, dashboard, lease-expiry or server."),
+                Choice("way", "How the change reached the cluster.", ChangeWords.OfWays),
                 Text("contains", "Part of the key."),
                 Text("client", "Part of the client's User-Agent."),
-                Text("kind", "create, update or delete."),
-                Number("limit", "Number of changes on a page, 1 to 1000; default 100."),
+                Choice("kind", "What happened to the key.", ChangeWords.OfKinds),
+                Number("limit", "Number of changes on a page, 1 to 1000; default 100.").Within(1, ChangeParameters.MaxLimit),
                 Cursor,
                 Flag("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
-                Number("timeout", "With 'follow': " + StreamTimeout),
+                Number("timeout", "With 'follow': " + StreamTimeout).Within(1, KeyWatcher.MaxTimeoutSeconds),
                 Text("note", "Part of the change's note, ignoring case."))
             .WithResponse(
                 "The changes, with 'next' if more pages follow. 'emptyRange', 'compactRevision', 'partial' and 'hint' say what is left out.",
@@ -146,7 +146,7 @@ internal sealed class ChangeRoutes(
 internal static class ChangeParameters
 {
     private const int DefaultLimit = 100;
-    private const int MaxLimit = 1000;
+    public const int MaxLimit = 1000;
 
     /// <summary>Returns the query, and a hint if an end without a date has moved to a later day.</summary>
     /// <exception cref="ProblemException">A parameter is invalid.</exception>

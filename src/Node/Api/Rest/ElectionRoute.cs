@@ -35,12 +35,12 @@ internal sealed class ElectionRoute(
             .WithSummary("Lists the leader elections, newest first.")
             .WithDescription("With 'follow', streams them as server-sent events. Works without a quorum.")
             .WithParameters(
-                Number("after", "Only elections of later terms. By default a list has all, and a stream only new ones."),
-                Number("limit", $"Number of elections in a list, 1 to {MaxLimit}; default {DefaultLimit}."),
+                Number("after", "Only elections of later terms. By default a list has all, and a stream only new ones.").Within(0),
+                Number("limit", $"Number of elections in a list, 1 to {MaxLimit}; default {DefaultLimit}.").Within(1, MaxLimit),
                 Flag("follow", "Streams each election when it has a winner."),
                 Number(
                     "timeout",
-                    "With 'follow': ends the stream after this many seconds. This page shows a stream only when it has ended."),
+                    "With 'follow': ends the stream after this many seconds. This page shows a stream only when it has ended.").Within(1, KeyWatcher.MaxTimeoutSeconds),
                 Header("Last-Event-ID", "With 'follow': the term of the last election received. Browsers send it automatically."))
             .WithMetadata(RouteTrait.EndsWhenServerStops, RouteTrait.ChecksOwnParameters)
             .WithResponse(

@@ -23,10 +23,10 @@ internal sealed class KeyRoutes(
         Header("If-Match", "Compare-and-swap: the ETag that the key must still have, such as \"17\"; otherwise responds with 412.");
 
     private static readonly RestParameter Wait =
-        Number("wait", $"Delays the read until the key or prefix changes, but at most this many seconds, up to {ReadWait.MaxSeconds}.");
+        Number("wait", $"Delays the read until the key or prefix changes, but at most this many seconds, up to {ReadWait.MaxSeconds}.").Within(0, ReadWait.MaxSeconds);
 
     private static readonly RestParameter After =
-        Number("after", "With 'wait': the Etcd-Revision of the previous read. Any later change ends the wait. By default, the next one.");
+        Number("after", "With 'wait': the Etcd-Revision of the previous read. Any later change ends the wait. By default, the next one.").Within(0);
 
     private static readonly RestParameter Serializable = Flag(
         SerializableParameter.Name,
@@ -88,17 +88,18 @@ internal sealed class KeyRoutes(
                 QueryKey("With 'prefix', lists the keys that begin with it. Otherwise the response is the value of this key."),
                 Prefix,
                 Text("delimiter", "Groups keys into folders whose names end with this character.", "/"),
-                Number("limit", "Number of entries on a page, 1 to 1000; default 100."),
+                Number("limit", "Number of entries on a page, 1 to 1000; default 100.").Within(1, ListQuery.MaxLimit),
                 Text("cursor", "'next' of the previous page. All pages show the revision of the first page."),
                 Flag("keysOnly", "Omits the values."),
+                Flag(JsonValueArray.Parameter, "Returns no page, but one JSON array of all values that are JSON objects or arrays."),
                 RevisionOrTime,
                 Wait,
                 After,
                 Serializable)
             .WithMetadata(RouteTrait.ChecksOwnParameters)
-            .WithResponse<KeyListBody>("The page, with 'next' if more pages follow.")
+            .WithResponse<KeyListBody>("The page, with 'next' if more pages follow. With 'jsonValues', an array of values instead.")
             .WithResponse(NotModified, [], StatusCodes.Status304NotModified)
-            .WithResponseHeaders(RestHeader.OfValue)
+            .WithResponseHeaders([.. RestHeader.OfValue, RestHeader.OtherValues])
             .WithMetadata(NotFound);
 
         RestParameter oddKey = QueryKey(
@@ -115,7 +116,7 @@ internal sealed class KeyRoutes(
             .WithDescription("The body is the value, byte for byte.")
             .WithParameters(
                 key,
-                Number("ttl", "Deletes the key after this many seconds."),
+                Number("ttl", "Deletes the key after this many seconds.").Within(1),
                 Text("lease", "Attaches the key to this lease."),
                 IfMatch,
                 Header("If-None-Match", "With *, writes only if the key does not exist; otherwise responds with 412."),
@@ -128,7 +129,7 @@ internal sealed class KeyRoutes(
     private static RouteHandlerBuilder MapDelete(RouteGroupBuilder api, string path, string name, RestParameter key) =>
         api.MapDelete(path, (KeyRoutes routes, RestCall call) => routes._deleter.HandleAsync(call))
             .WithName(name)
-            .WithParameters(key, Prefix, IfMatch, Note)
+            .WithParameters(key, Prefix, IfMatch, Header("If-None-Match", "Deletes the key only if it has another ETag; otherwise responds with 412."), Note)
             .WithResponse<DeletedKeysBody>("How many keys were deleted.");
 
     private Task ReadAsync(RestCall call) => call.IsPrefix ? _lister.HandleAsync(call) : _reader.HandleAsync(call);

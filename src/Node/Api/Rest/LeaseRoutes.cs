@@ -29,13 +29,13 @@ internal sealed class LeaseRoutes(ILeaseService leases) : IRestRoutes
         api.MapPost("/leases", (LeaseRoutes routes, RestCall call) => routes.GrantAsync(call))
             .WithName("grantLease")
             .WithSummary("Grants a lease. Writes attach keys to it with the 'lease' parameter.")
-            .WithParameters(Number("ttl", "Seconds until the lease expires, unless it is renewed.", 60) with { IsRequired = true })
+            .WithParameters(Number("ttl", "Seconds until the lease expires, unless it is renewed.", 60).Within(1) with { IsRequired = true })
             .WithResponse<LeaseBody>("The lease.");
 
         api.MapGet("/leases", (LeaseRoutes routes, RestCall call) => routes.ListAsync(call))
             .WithName("listLeases")
             .WithSummary("Lists the leases and their remaining TTL, a page at a time.")
-            .WithParameters(Number("limit", $"Number of leases on a page, 1 to {MaxLimit}; default {DefaultLimit}."), Cursor)
+            .WithParameters(Number("limit", $"Number of leases on a page, 1 to {MaxLimit}; default {DefaultLimit}.").Within(1, MaxLimit), Cursor)
             .WithResponse<LeaseListBody>("The page, with 'next' if more pages follow.");
 
         api.MapPost("/leases/{id}/renew", (LeaseRoutes routes, RestCall call) => routes.RenewAsync(call))

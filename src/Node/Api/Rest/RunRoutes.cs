@@ -21,12 +21,10 @@ internal sealed class RunRoutes(
     ILeaseService leases,
     FileConversions conversions) : IRestRoutes
 {
-    /// <summary>Describes <see cref="RunAnswerBody"/>.</summary>
-    public const string Written = " 'firstRevision' and 'lastRevision' are the revisions that were written; they are absent if nothing was."
+    /// <summary>Describes the answer to a run.</summary>
+    public const string ReadAndWritten = " 'revision' is the revision at which the keys were read, before any write."
+        + " 'firstRevision' and 'lastRevision' are the revisions that were written; they are absent if nothing was."
         + " A dry run counts its keys by 'folders'. If it exceeds a limit of one step, 'steps' says which.";
-
-    /// <summary>Describes an answer that also has the member 'revision'.</summary>
-    public const string ReadAndWritten = " 'revision' is the revision at which the keys were read, before any write." + Written;
 
     public static readonly RestParameter DryRun = Flag("dryRun", "Writes nothing, and lists what would change.", example: true);
 
@@ -60,12 +58,30 @@ internal sealed class RunRoutes(
     }
 
     /// <summary>Tells the caller the ID of the run that its request has started, also with an error.</summary>
-    public static void Name(RestCall call, RunMark? mark)
+    /// <param name="run">It has ended; null for a dry run.</param>
+    /// <param name="action">Names the run in the error.</param>
+    /// <exception cref="ProblemException">The run has ended early.</exception>
+    public static void RequireSuccess(BulkRunner? run, string action, RestCall call)
     {
-        if (mark is not null)
+        if (run?.Mark is { } mark)
         {
             call.Http.Response.Headers[RestHeader.Run.Name] = mark.ToString();
         }
+
+        if (run?.Failure is { } failure)
+        {
+            throw new ProblemException(TransferRoutes.ProblemOf(failure, run.Progress.Done, action, run.Revisions, run.FailureText));
+        }
+    }
+
+    /// <summary>Lists the keys of a plan that are not yet as they should be, each with its action.</summary>
+    /// <param name="run">Null for a dry run.</param>
+    public static IEnumerable<RestoredKeyBody> KeysOf(BulkPlan plan, BulkRunner? run)
+    {
+        // The run reports the arrays of the plan.
+        HashSet<byte[]> skipped = [.. run?.SkippedKeys ?? []];
+        return plan.Keys.Where(key => key.Change != PlannedChange.Unchanged || plan.Removes)
+            .Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key.Key) ? "skipped" : PlanWords.RestAction(key.Change)));
     }
 
     /// <summary>Runs a plan to its end.</summary>
@@ -73,10 +89,8 @@ internal sealed class RunRoutes(
     public static async Task<BulkRunner> RunAsync(RunService runs, BulkPlan plan, RestCall call)
     {
         BulkRunner run = await runs.RunAsync(plan, call.Context);
-        Name(call, run.Mark);
-        return run.Failure is { } failure
-            ? throw new ProblemException(TransferRoutes.ProblemOf(failure, run.Progress.Done, "run", run.Revisions, run.FailureText))
-            : run;
+        RequireSuccess(run, "run", call);
+        return run;
     }
 
     /// <summary>Sends the answer to a run with the revisions that it has written, or that to a dry run with its steps.</summary>
@@ -127,14 +141,12 @@ internal sealed class RunRoutes(
                 : await planner.FinishAsync(await runs.FindAsync(mark, call.Context), call.Context),
             call.Context);
         BulkRunner? run = isDryRun ? null : await RunAsync(runs, plan, call);
-        HashSet<byte[]> skipped = [.. run?.SkippedKeys ?? []];
-        IEnumerable<RestoredKeyBody> listed = plan.Keys.Where(key => key.Change != PlannedChange.Unchanged || plan.Removes)
-            .Select(key => new RestoredKeyBody(key.Key, skipped.Contains(key.Key) ? "skipped" : WordOf(key.Change)));
-        int unwritten = plan.LeftCount + skipped.Count;
+        int skipped = run?.Progress.Skipped ?? 0;
+        int unwritten = plan.LeftCount + skipped;
         string? hint = NameHints.Join(
             plan.HasHiddenKeys ? PlanWords.HiddenKeys(plan) : null,
             unwritten > 0 ? $"{Units.Plural(unwritten, "listed key is", "listed keys are")} left alone; 'action' gives the reason." : null);
-        RunResultBody answer = new(isDryRun, plan.Revision, run?.Progress.Done ?? 0, skipped.Count, listed)
+        RunResultBody answer = new(isDryRun, plan.Revision, run?.Progress.Done ?? 0, skipped, KeysOf(plan, run))
         {
             Left = plan.LeftCount,
             Partial = hint is null ? null : true,
@@ -145,19 +157,6 @@ internal sealed class RunRoutes(
 
     private static ProblemException NoSuchPath() => new(
         404, "no_such_path", "There are GET runs, POST runs/ID/finish, POST runs/ID/undo and DELETE runs/ID. An ID looks like rename-4711-3f9a1c0b.");
-
-    private static string WordOf(PlannedChange change) => change switch
-    {
-        PlannedChange.New => "create",
-        PlannedChange.Changed or PlannedChange.Unchanged => "update",
-        PlannedChange.Deleted => "delete",
-        PlannedChange.Kept => "keep",
-        PlannedChange.ChangedSince => "changedSince",
-        PlannedChange.OnlyCopy => "onlyCopy",
-        PlannedChange.LeaseEnded => "leaseEnded",
-        PlannedChange.LockReleased => "lockReleased",
-        _ => "forbidden",
-    };
 
     private async Task WriteListAsync(RestCall call) =>
         await JsonResponse.WriteAsync(call.Http, new RunListBody((await runs.ListAsync(call.Context)).Select(static run => new RunBody(run))));

@@ -56,8 +56,8 @@ internal sealed class SearchRoutes(
                 Flag("matchCase", "Distinguishes upper and lower case."),
                 Flag("wholeWord", "Finds only whole words. An address is one word, so 10.0.0.1 is not found in 10.0.0.12."),
                 Flag("fragments", "Finds the names that contain all words of the text, in any order."),
-                Text("in", "names or values. By default, both."),
-                Number("limit", "Maximum number of results: 1,000 by default, and at most 5,000."),
+                Choice("in", "Where to search. By default, in both.", "names", "values"),
+                Number("limit", "Maximum number of results: 1,000 by default, and at most 5,000.").Within(1, MaxLimit),
                 RevisionOrTime,
                 Flag("secrets", "Shows secrets in the excerpts."))
             .WithResponse<SearchResultBody>("The keys whose names match, then those whose values match.");
@@ -72,9 +72,8 @@ internal sealed class SearchRoutes(
             .WithParameters(
                 folder,
                 Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
-                Text(
-                    "invalid",
-                    "keep or write: what to do with values that would become invalid. Without it, they stop the whole replacement."),
+                RunGuards.UnchangedSince,
+                RunGuards.Invalid,
                 Flag("secrets", "Shows secrets in the differences."),
                 Note)
             .WithBody(RestContent.Of<NewReplacementBody>(example: """{"find":"blue","with":"green"}"""))
@@ -120,11 +119,7 @@ internal sealed class SearchRoutes(
     {
         call.RefuseEmptyFolder();
         ImportOptions options = new(call.Query.GetFlag("dryRun"), Overwrites: true, call.Query.GetFlag("secrets"));
-        string? invalid = call.Query.GetText("invalid");
-        if (invalid is not (null or "keep" or "write"))
-        {
-            throw QueryParameters.Invalid("invalid", "must be keep or write");
-        }
+        RunGuards guards = new(call);
 
         // The texts are in the body, because they may be secrets, and addresses end up in logs.
         JsonFields body = await JsonFields.ReadAsync<NewReplacementBody>(call);
@@ -140,17 +135,14 @@ internal sealed class SearchRoutes(
         ReplacePlanner planner = new(keys, browser, await runs.RulesAsync(call.Context));
         ReplaceSearch search = await planner.FindAsync(action, call.Context);
         (ReplacePlan planned, FolderImport writes) =
-            await conversions.RunAsync(() => PlanAsync(planner, search, invalid, options, call), call.Context);
+            await conversions.RunAsync(() => PlanAsync(planner, search, guards, options, call), call.Context);
         ImportResult result = await TransferRoutes.RunAsync(writes, "replacement", call);
-        var described = result.Keys.ToDictionary(static key => key.Key);
-        IEnumerable<ReplacedKeyBody> listed = planned.Plan.Keys
-            .Select(key => new ReplacedKeyBody(
-                described.GetValueOrDefault(key.Key) ?? new ImportedKey(key.Key, "keep", null),
-                key.Breaks?.ToString().ToLowerInvariant(),
-                key.IsUnchecked))
-            .Concat(planned.Binary.Select(static key => new ReplacedKeyBody(new ImportedKey(key, "binary", null), null, isUnchecked: false)));
+        guards.RequireNoneSkipped(result.Runner);
+        IEnumerable<ReplacedKeyBody> listed = result.Keys
+            .Concat(planned.Binary.Select(static key => new ImportedKey(key, "binary", null)))
+            .Select(static key => new ReplacedKeyBody(key));
         int broken = planned.Plan.Keys.Count(static key => key.Breaks is not null);
-        string? run = result.Written > 0 ? result.Mark?.ToString() : null;
+        string? run = result.Written > 0 ? result.Runner?.Mark?.ToString() : null;
         ReplaceResultBody answer = new(
             options.IsDryRun, result.Revision, run, result.Written, result.Skipped, broken, planned.Binary.Count, listed);
         answer = answer with
@@ -192,20 +184,10 @@ internal sealed class SearchRoutes(
         + (hit.Excerpt is { } excerpt ? sizeof(char) * (excerpt.Before.Length + excerpt.Match.Length + excerpt.After.Length) : 0);
 
     private async Task<(ReplacePlan Planned, FolderImport Writes)> PlanAsync(
-        ReplacePlanner planner, ReplaceSearch search, string? invalid, ImportOptions options, RestCall call)
+        ReplacePlanner planner, ReplaceSearch search, RunGuards guards, ImportOptions options, RestCall call)
     {
         ReplacePlan planned = await planner.PlanAsync(search, conversions.MostBytes, call.Context);
-        if (invalid is null && !options.IsDryRun && planned.Plan.Writes.FirstOrDefault(static key => key.Breaks is not null) is { } broken)
-        {
-            throw new ProblemException(
-                409,
-                "becomes_invalid",
-                $"{KeyText.Format(broken.Key)} would {(broken.IsUnchecked ? "be too long to check as" : "no longer be valid")} "
-                + $"{broken.Breaks.ToString()!.ToUpperInvariant()}, so nothing was written. "
-                + "dryRun lists all such keys. Add invalid=keep to leave them out, or invalid=write to write them too.");
-        }
-
-        BulkPlan plan = invalid == "keep" ? planned.Plan.Choose(static key => key.Breaks is null) : planned.Plan;
+        BulkPlan plan = await guards.CheckAsync(keys, planned.Plan, options.IsDryRun);
         FolderImport writes = await _transfer.PrepareAsync(plan, options, call.Context);
         await TransferRoutes.AdmitAsync(writes, call);
         return (planned, writes);

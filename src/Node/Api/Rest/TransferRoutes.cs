@@ -43,7 +43,7 @@ internal sealed class TransferRoutes(
             .WithDescription("All keys are read at one revision.")
             .WithParameters(
                 folder,
-                Text("format", "json (the default), yaml, env or zip."),
+                Choice("format", "The format of the file; default json.", "json", "yaml", "env", "zip"),
                 Flag("relative", "Leaves the folder out of the names, for an import into another folder."),
                 RevisionOrTime)
             .WithResponseHeaders(RestHeader.FileName, RestHeader.ReadRevision)
@@ -52,13 +52,16 @@ internal sealed class TransferRoutes(
     private static RouteHandlerBuilder MapImport(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
         api.MapPost(path, (TransferRoutes routes, RestCall call) => routes.ImportAsync(call))
             .WithName(name)
-            .WithDescription("The body is the file. An import deletes no key.")
+            .WithDescription("The body is the file. An import deletes keys only with 'prune'.")
             .WithParameters(
                 folder,
                 Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
                 Flag("overwrite", "Replaces keys that have a different value. By default they are kept."),
+                Flag("prune", "Makes the folder equal to the file: deletes its other keys, except those with a lease. Needs 'overwrite'."),
+                RunGuards.UnchangedSince,
+                RunGuards.Invalid,
                 Flag("secrets", "Shows secrets in the differences."),
-                Text("format", "json, yaml, env, properties or zip. Without it, the format must be clear from the content."),
+                Choice("format", "The format of the file. Without it, that must be clear from the content.", "json", "yaml", "env", "properties", "zip"),
                 Text(
                     "from",
                     "The leading folder of the names in the file, to be replaced by the target folder. If empty, nothing is replaced."),
@@ -66,8 +69,7 @@ internal sealed class TransferRoutes(
             .WithMetadata(RouteTrait.EndsWhenServerStops)
             .WithBody(RestContent.Text("colour: green"))
             .WithResponseHeaders(RestHeader.Run)
-            .WithResponse<ImportResultBody>(
-                "The keys that differ, each with its action: create, update, keep, forbidden or skipped." + RunRoutes.ReadAndWritten);
+            .WithResponse<ImportResultBody>("The keys that differ, each with its action." + RunRoutes.ReadAndWritten);
 
     private async Task ExportAsync(RestCall call)
     {
@@ -109,7 +111,21 @@ internal sealed class TransferRoutes(
     {
         call.RefuseEmptyFolder();
         byte[]? from = call.Query.GetBytes("from") is { } name ? KeyFolder.Of(name) : null;
-        ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"), from);
+        ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"), from)
+        {
+            Prunes = call.Query.GetFlag("prune"),
+        };
+        RunGuards guards = new(call);
+        if (options.Prunes && call.Key.Length == 0)
+        {
+            throw new ProblemException(400, "no_key", $"'prune' needs a folder. Name it behind {UndecodedPath.Root}/import/.");
+        }
+
+        if (options is { Prunes: true, Overwrites: false })
+        {
+            throw QueryParameters.Invalid("prune", "makes the folder equal to the file, so it needs 'overwrite' too");
+        }
+
         string fileName = call.Query.GetText("format")?.ToLowerInvariant() switch
         {
             null => "",
@@ -124,12 +140,21 @@ internal sealed class TransferRoutes(
             throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");
         }
 
-        FolderImport import = await ConvertAsync(() => PlanAsync(fileName, body, options, call), call);
+        (FolderImport import, KeyFile file) = await ConvertAsync(() => PlanAsync(fileName, body, options, guards, call), call);
         ImportResult result = await RunAsync(import, "import", call);
+        guards.RequireNoneSkipped(result.Runner);
         IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
-        int? repeated = import.Repeated > 0 ? import.Repeated : null;
         ImportResultBody answer = new(
-            options.IsDryRun, result.Revision, result.Written, result.Skipped, result.Unchanged, repeated, differences);
+            options.IsDryRun,
+            result.Revision,
+            options is { IsDryRun: true, Prunes: true }
+                ? import.Plan.Keys.Any(static key => key.Change is not (PlannedChange.Unchanged or PlannedChange.Leased))
+                : null,
+            result.Written,
+            result.Skipped,
+            result.Unchanged,
+            file.Repeated > 0 ? file.Repeated : null,
+            differences);
         await JsonResponse.WriteAsync(call.Http, RunAnswerBody.Complete(answer, result.Revisions, result.Steps, result.DryPlan));
     }
 
@@ -144,12 +169,7 @@ internal sealed class TransferRoutes(
         try
         {
             ImportResult result = await writes.RunAsync(call.Context);
-            RunRoutes.Name(call, result.Mark);
-            if (result.Failure is { } failure)
-            {
-                throw new ProblemException(ProblemOf(failure, result.Written, action, result.Revisions, result.FailureText));
-            }
-
+            RunRoutes.RequireSuccess(result.Runner, action, call);
             return result;
         }
         finally
@@ -186,11 +206,13 @@ internal sealed class TransferRoutes(
         _ => "application/zip",
     };
 
-    private async Task<FolderImport> PlanAsync(string fileName, ByteString body, ImportOptions options, RestCall call)
+    private async Task<(FolderImport Import, KeyFile File)> PlanAsync(
+        string fileName, ByteString body, ImportOptions options, RunGuards guards, RestCall call)
     {
-        FolderImport import = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
+        (BulkPlan plan, KeyFile file) = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
+        FolderImport import = await _transfer.PrepareAsync(await guards.CheckAsync(keys, plan, options.IsDryRun), options, call.Context);
         await AdmitAsync(import, call);
-        return import;
+        return (import, file);
     }
 
     private async ValueTask<T> ConvertAsync<T>(Func<Task<T>> convert, RestCall call)

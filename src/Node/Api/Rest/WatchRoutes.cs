@@ -28,7 +28,7 @@ internal sealed class WatchRoutes(IKeyValueService keys, KeyWatcher watcher, Rev
                 key,
                 Prefix,
                 Text("revision", "The first revision, or a time. By default, streams only new changes."),
-                Number("timeout", StreamTimeout, exampleSeconds),
+                Number("timeout", StreamTimeout, exampleSeconds).Within(1, KeyWatcher.MaxTimeoutSeconds),
                 Header("Last-Event-ID", "ID of the last event received. Browsers send it automatically."))
             .WithResponse("The changes.", [RestContent.Of<WatchEventBody>(RestContent.EventStream)]);
 

@@ -30,10 +30,10 @@ internal sealed class WatchersRoute(IClientInspector inspector) : IRestRoutes
             .WithParameters(
                 key,
                 Flag("prefix", "Selects the watchers of all keys that begin with the key."),
-                Number("revision", "Waits until all events up to this revision were handed to the watchers' connections."),
-                Number("from", "The first revision of a change that has several; by default 'revision'."),
-                Number("min", "Minimum number of watchers that must get the change; default 1."),
-                Number("timeout", $"Seconds to wait, 0 to {MaxTimeoutSeconds}; default {DefaultTimeoutSeconds}."))
+                Number("revision", "Waits until all events up to this revision were handed to the watchers' connections.").Within(1),
+                Number("from", "The first revision of a change that has several; by default 'revision'.").Within(1),
+                Number("min", "Minimum number of watchers that must get the change; default 1.").Within(0),
+                Number("timeout", $"Seconds to wait, 0 to {MaxTimeoutSeconds}; default {DefaultTimeoutSeconds}.").Within(0, MaxTimeoutSeconds))
             .WithResponse<KeyWatchersBody>("The watchers. Only root gets programs, addresses and users.")
             .WithResponse(
                 "The wait has timed out. 'code' is not_sent, not_known or too_few_watchers.",

@@ -127,8 +127,10 @@ internal readonly struct BusyNamespaceBody(BusyNamespace row)
     public long Growth => row.Load.GrowthBytes;
 }
 
-/// <param name="MaxBytes">A size such as 100MiB, or a number of bytes.</param>
-internal sealed record NewLimitBody(string? MaxBytes, long? MaxWritesPerSecond, string? Mode);
+internal sealed record NewLimitBody(
+    [property: Described("A size such as 100MiB, or a number of bytes.")] string? MaxBytes,
+    [property: Described("The most writes per second.")] long? MaxWritesPerSecond,
+    [property: Described("Whether writes beyond the limit are refused, which is the default, or only reported.", "enforce", "report")] string? Mode);
 
 internal sealed record LimitListBody(IEnumerable<LimitBody> Limits);
 

@@ -104,5 +104,32 @@ internal sealed class Utf8TextConverter : JsonConverter<Utf8Text>
 }
 
 /// <summary>An error (RFC 9457).</summary>
-/// <param name="FirstRevision">With <paramref name="LastRevision"/>, what a run has written before its error; otherwise null.</param>
-internal sealed record ProblemBody(string Title, int Status, string Code, string Detail, long? FirstRevision, long? LastRevision);
+internal sealed record ProblemBody(
+    [property: Described("The name of the HTTP status.")] string Title,
+    [property: Described("The HTTP status.")] int Status,
+    [property: Described("A stable word for programs, such as key_not_found.")] string Code,
+    [property: Described("The cause and the next step, for people.")] string Detail,
+    [property: Described("The first revision that a bulk operation has written before its error.")] long? FirstRevision,
+    [property: Described("The last revision that a bulk operation has written before its error.")] long? LastRevision,
+    [property: Described("With the code keys_skipped, the ID of the bulk operation, for its undo.")] string? Run,
+    [property: Described("With 'unchangedSince', the keys that have changed.")] IEnumerable<RestoredKeyBody>? Keys);
+
+/// <summary>Explains a member of a body in the OpenAPI document.</summary>
+/// <param name="values">The texts that the member can have; none if it can have any.</param>
+[AttributeUsage(AttributeTargets.Property)]
+internal sealed class DescribedAttribute(string text, params string[] values) : Attribute
+{
+    public const string Key = "The key, if it is valid UTF-8.";
+    public const string Key64 = "The key in base64, if it is not valid UTF-8.";
+    public const string DryRun = "True if the request has only planned, and has written nothing.";
+    public const string Revision = "The revision at which the keys were read, before any write. Pass that of a dry run as 'unchangedSince'.";
+    public const string Written = "The number of keys that were written or deleted.";
+    public const string Skipped = "The number of keys that were left alone, because they changed during the request.";
+    public const string Diff = "In a dry run, the lines of the difference, each after its sign: + or -, a space, or @ for omitted lines.";
+    public const string Breaks = "The format in which the current value is valid, and the new one is not.";
+    public const string Unchecked = "With 'breaks': the new value is too long to check, so it may still be valid.";
+
+    public string Text => text;
+
+    public IReadOnlyList<string> Values => values;
+}

@@ -27,12 +27,15 @@ internal readonly struct RunBody(UnfinishedRun run)
     public bool NeedsFile => run.NeedsFile;
 }
 
-/// <param name="Revision">The revision that the keys were read at.</param>
-/// <param name="Keys">The keys that are not yet as they should be.</param>
-internal sealed record RunResultBody(bool DryRun, long Revision, int Written, int Skipped, IEnumerable<RestoredKeyBody> Keys)
+internal sealed record RunResultBody(
+    [property: Described(DescribedAttribute.DryRun)] bool DryRun,
+    [property: Described("The revision at which the keys were read, before any write.")] long Revision,
+    [property: Described(DescribedAttribute.Written)] int Written,
+    [property: Described(DescribedAttribute.Skipped)] int Skipped,
+    [property: Described("The keys that are not yet as they should be.")] IEnumerable<RestoredKeyBody> Keys)
     : RunAnswerBody
 {
-    /// <summary>The number of listed keys that the plan leaves alone, such as those with the action changedSince.</summary>
+    [Described("The number of listed keys that the plan leaves alone, such as those with the action changedSince.")]
     public int Left { get; init; }
 }
 
@@ -41,22 +44,22 @@ internal abstract record RunAnswerBody
 {
     private (long First, long Last) _revisions;
 
-    /// <summary>The first revision that the call has written; null if it has written nothing.</summary>
+    [Described("The first revision that the request has written; absent if it has written nothing.")]
     public long? FirstRevision => _revisions.First > 0 ? _revisions.First : null;
 
-    /// <summary>The last revision that the call has written; null if it has written nothing.</summary>
+    [Described("The last revision that the request has written; absent if it has written nothing.")]
     public long? LastRevision => _revisions.Last > 0 ? _revisions.Last : null;
 
-    /// <summary>Only in a dry run that exceeds a limit of one step.</summary>
+    [Described("In a dry run that does not fit into one transaction, the steps that it would take.")]
     public RunStepsBody? Steps { get; private set; }
 
-    /// <summary>Only in a dry run: the folders that it would change.</summary>
+    [Described("In a dry run, the folders that it would change.")]
     public IEnumerable<RunFolderBody>? Folders { get; private set; }
 
-    /// <summary>True if the run does not cover all keys that the call has named; otherwise null.</summary>
+    [Described("True if the operation does not cover all keys that the request has named; otherwise absent.")]
     public bool? Partial { get; init; }
 
-    /// <summary>What the run leaves out, for people; null if there is nothing to say.</summary>
+    [Described("What the operation leaves out, for people.")]
     public string? Hint { get; init; }
 
     /// <summary>Returns a copy of an answer with these members.</summary>
@@ -71,13 +74,16 @@ internal abstract record RunAnswerBody
 
 internal readonly struct RunFolderBody(byte[] folder, string action, int count)
 {
+    [Described("The folder, if it is valid UTF-8.")]
     public Utf8Text? Folder => Utf8Text.Of(folder);
 
+    [Described("The folder in base64, if it is not valid UTF-8.")]
     public byte[]? Folder64 => Utf8Text.Otherwise(folder);
 
-    /// <summary>"write" or "delete".</summary>
+    [Described("What happens to the counted keys.", "write", "delete")]
     public string Action => action;
 
+    [Described("The number of keys.")]
     public int Count => count;
 
     public static IEnumerable<RunFolderBody> Of(BulkPlan plan) =>
@@ -87,8 +93,10 @@ internal readonly struct RunFolderBody(byte[] folder, string action, int count)
         counts?.Parts.Select(part => new RunFolderBody(part.Folder, verb, part.Keys)) ?? [];
 }
 
-/// <param name="Reason">"request", "rate", "events" or "otherCluster".</param>
-internal sealed record RunStepsBody(int Count, string Reason, string Detail)
+internal sealed record RunStepsBody(
+    [property: Described("The number of transactions.")] int Count,
+    [property: Described("The first limit that the whole operation exceeds.", "request", "rate", "events", "otherCluster")] string Reason,
+    [property: Described("The reason, for people.")] string Detail)
 {
     public static RunStepsBody? Of(StepForecast? forecast) => forecast is { Detail: { } detail }
         ? new RunStepsBody(forecast.Count, JsonNamingPolicy.CamelCase.ConvertName(forecast.Limit.ToString()), detail)

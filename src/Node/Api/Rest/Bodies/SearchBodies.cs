@@ -29,45 +29,58 @@ internal readonly struct FoundKeyBody(FindHit hit)
     public string? Excerpt => hit.Excerpt is { } excerpt && excerpt != FindExcerpt.Hidden ? excerpt.Before + excerpt.Match + excerpt.After : null;
 }
 
-internal sealed record NewReplacementBody(string Find, string With, bool? Regex, bool? MatchCase, bool? WholeWord);
+internal sealed record NewReplacementBody(
+    [property: Described("The text or the regular expression to find.")] string Find,
+    [property: Described("The replacement. With 'regex', $1 stands for the first group.")] string With,
+    [property: Described("'find' is a regular expression, without backreferences and lookarounds.")] bool? Regex,
+    [property: Described("Distinguishes upper and lower case; default true.")] bool? MatchCase,
+    [property: Described("Replaces only whole words.")] bool? WholeWord);
 
-/// <param name="Revision">The revision that was searched.</param>
-/// <param name="Run">The ID of the run, for its undo; null if nothing was written.</param>
-/// <param name="Skipped">Keys that were not written, because they changed meanwhile.</param>
-/// <param name="Invalid">Keys whose values are valid now, and not after the replacement.</param>
-/// <param name="Binary">Keys that are left alone because their values are not text.</param>
 internal sealed record ReplaceResultBody(
-    bool DryRun, long Revision, string? Run, int Written, int Skipped, int Invalid, int Binary, IEnumerable<ReplacedKeyBody> Keys)
+    [property: Described(DescribedAttribute.DryRun)] bool DryRun,
+    [property: Described(DescribedAttribute.Revision)] long Revision,
+    [property: Described("The ID of the bulk operation, for its undo; absent if nothing was written.")] string? Run,
+    [property: Described(DescribedAttribute.Written)] int Written,
+    [property: Described(DescribedAttribute.Skipped)] int Skipped,
+    [property: Described("The number of values that are valid now, and not after the replacement.")] int Invalid,
+    [property: Described("The number of keys that are left alone because their values are not text.")] int Binary,
+    [property: Described("The keys with a match.")] IEnumerable<ReplacedKeyBody> Keys)
     : RunAnswerBody
 {
-    /// <summary>Each different change of a word, without secrets; null outside a dry run.</summary>
+    [Described("In a dry run, each different change of a word, without secrets.")]
     public IEnumerable<WordChangeBody>? Changes { get; init; }
 
-    /// <summary>The number of keys that were read.</summary>
+    [Described("The number of keys that were read.")]
     public long Searched { get; init; }
 }
 
-/// <param name="Values">The number of values with this change.</param>
-/// <param name="PartOfWord">The match is only a part of the word.</param>
-internal sealed record WordChangeBody(string From, string To, int Values, bool PartOfWord)
+internal sealed record WordChangeBody(
+    [property: Described("The word before the replacement.")] string From,
+    [property: Described("The word after the replacement.")] string To,
+    [property: Described("The number of values with this change.")] int Values,
+    [property: Described("True if the match is only a part of the word.")] bool PartOfWord)
 {
     public static IEnumerable<WordChangeBody> Of(BulkPlan plan) => WordChanges.Count(plan.Keys.SelectMany(static key => key.Words))
         .Select(static count => new WordChangeBody(count.Change.Before, count.Change.After, count.Values, count.Change.IsPartial));
 }
 
-internal readonly struct ReplacedKeyBody(ImportedKey key, string? breaks, bool isUnchecked)
+internal readonly struct ReplacedKeyBody(ImportedKey key)
 {
+    [Described(DescribedAttribute.Key)]
     public Utf8Text? Key => Utf8Text.Of(key.Key);
 
+    [Described(DescribedAttribute.Key64)]
     public byte[]? Key64 => Utf8Text.Otherwise(key.Key);
 
+    [Described("update, or the reason why the key stays as it is.", "update", "keep", "binary", "forbidden", "skipped")]
     public string Action => key.Action;
 
-    /// <summary>The format that the new value no longer has, such as "json"; null if it stays valid.</summary>
-    public string? Breaks => breaks;
+    [Described(DescribedAttribute.Breaks, "json", "yaml", "toml", "xml", "pem")]
+    public string? Breaks => ImportedKeyBody.WordOf(key.Breaks);
 
-    /// <summary>The new value is too long to check, so it may still have that format; null if it was checked.</summary>
-    public bool? Unchecked => isUnchecked ? true : null;
+    [Described(DescribedAttribute.Unchecked)]
+    public bool? Unchecked => key.IsUnchecked ? true : null;
 
+    [Described(DescribedAttribute.Diff)]
     public IReadOnlyList<string>? Diff => key.Diff;
 }

@@ -50,7 +50,7 @@ internal sealed class RestCall
     /// <summary>End of the range in requests of etcd; empty for a single key.</summary>
     public byte[] RangeEnd => IsPrefix ? KeyRange.EndOfPrefix(Key) : [];
 
-    private bool IsWrite => !HttpMethods.IsGet(Http.Request.Method) && !HttpMethods.IsHead(Http.Request.Method);
+    public bool IsWrite => !HttpMethods.IsGet(Http.Request.Method) && !HttpMethods.IsHead(Http.Request.Method);
 
     /// <summary>Makes the call a parameter of handlers.</summary>
     public static ValueTask<RestCall?> BindAsync(HttpContext http) => new(http.Features.Get<RestCall>());

@@ -22,9 +22,12 @@ internal sealed record RestHeader(string Name, JsonSchemaType Type, string Descr
 
     public static RestHeader Run { get; } = new("Etcd-Run", JsonSchemaType.String, "The ID of the bulk operation, if one has started.");
 
+    public static RestHeader OtherValues { get; } =
+        new("Etcd-Other-Values", JsonSchemaType.Integer, "With 'jsonValues', the number of values that were left out.");
+
     public static RestHeader FileName { get; } = new("Content-Disposition", JsonSchemaType.String, "Suggests a name for the file.");
 
     public static RestHeader[] OfValue { get; } = [ETag, Revision, ReadRevision, CreateRevision, Version, Lease];
 
-    public static RestHeader[] All { get; } = [.. OfValue, Run, FileName];
+    public static RestHeader[] All { get; } = [.. OfValue, Run, OtherValues, FileName];
 }

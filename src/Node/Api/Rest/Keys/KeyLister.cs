@@ -20,9 +20,12 @@ internal sealed class KeyLister(
 
     public async Task HandleAsync(RestCall call)
     {
-        call.AllowParameters("prefix", "delimiter", "limit", "cursor", "revision", "keysOnly", "wait", "after", SerializableParameter.Name);
+        call.AllowParameters(
+            "prefix", "delimiter", "limit", "cursor", "revision", "keysOnly", "wait", "after", SerializableParameter.Name, JsonValueArray.Parameter);
+        bool isArray = JsonValueArray.IsAsked(call.Query);
         var wait = ReadWait.Of(call.Query);
         ListQuery query = await ListQuery.OfAsync(call, revisions);
+        query = isArray ? query with { Limit = JsonValueArray.MaxKeys } : query;
         if (wait is not null)
         {
             await waiter.WaitAsync(call, wait);
@@ -34,6 +37,12 @@ internal sealed class KeyLister(
             static read => read.Keys.Sum(static kv => (long)kv.CalculateSize()) + read.Folders.Sum(static folder => (long)folder.Name.Length),
             call.Context.Cancellation);
         ValueReader.SetRevisions(call.Http.Response.Headers, page.Revision);
+        if (isArray)
+        {
+            await JsonValueArray.SendAsync(call.Http, page);
+            return;
+        }
+
         bool isEmpty = page is { Keys: [], Folders: [] } && query is { Cursor: null, Revision: 0 };
         await JsonResponse.WriteAsync(call.Http, new KeyListBody(
             page.Revision,

@@ -6,6 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using WebEtcd.Node.Api.Counting;
+using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
@@ -212,7 +213,7 @@ internal sealed record TxnDocument
 [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 internal sealed record TxnStep
 {
-    /// <summary><c>get</c>, <c>put</c> or <c>delete</c>.</summary>
+    [Described("What the step does.", "put", "get", "delete")]
     public string? Op { get; set; }
 
     public string? Key { get; set; }
@@ -245,7 +246,7 @@ internal sealed record TxnCondition
     /// <summary>The key in base64, if it is not text.</summary>
     public string? Key64 { get; set; }
 
-    /// <summary>The comparison operator: <c>=</c>, <c>!=</c>, <c>&lt;</c> or <c>&gt;</c>.</summary>
+    [Described("The comparison; default =.", "=", "!=", "<", ">")]
     public string Is { get; set; } = "=";
 
     public bool? Exists { get; set; }

@@ -80,7 +80,13 @@ internal sealed class RestOperationFilter : IOperationFilter
         In = parameter.Place,
         Required = parameter.IsRequired,
         Description = parameter.Description,
-        Schema = new OpenApiSchema { Type = parameter.Type },
+        Schema = new OpenApiSchema
+        {
+            Type = parameter.Type,
+            Enum = RestSchemas.EnumOf(parameter.Values),
+            Minimum = parameter.Minimum?.ToString(CultureInfo.InvariantCulture),
+            Maximum = parameter.Maximum?.ToString(CultureInfo.InvariantCulture),
+        },
         Example = parameter.Example switch
         {
             bool flag => JsonValue.Create(flag),

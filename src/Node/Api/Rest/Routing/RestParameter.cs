@@ -30,6 +30,13 @@ internal sealed record RestParameter(string Name, ParameterLocation Place, JsonS
 
     public bool IsRequired { get; init; } = Place == ParameterLocation.Path;
 
+    /// <summary>The texts that the parameter can have; none if it can have any.</summary>
+    public IReadOnlyList<string> Values { get; private init; } = [];
+
+    public long? Minimum { get; private init; }
+
+    public long? Maximum { get; private init; }
+
     public static RestParameter PathKey(string example = "config/app", string description = KeyInPath) =>
         new(RestCall.KeyParameter, ParameterLocation.Path, JsonSchemaType.String, description, example);
 
@@ -46,9 +53,14 @@ internal sealed record RestParameter(string Name, ParameterLocation Place, JsonS
     public static RestParameter Text(string name, string description, string? example = null) =>
         new(name, ParameterLocation.Query, JsonSchemaType.String, description, example);
 
+    public static RestParameter Choice(string name, string description, params IEnumerable<string> values) =>
+        Text(name, description) with { Values = [.. values] };
+
     public static RestParameter Number(string name, string description, long? example = null) =>
         new(name, ParameterLocation.Query, JsonSchemaType.Integer, description, example);
 
     public static RestParameter Header(string name, string description) =>
         new(name, ParameterLocation.Header, JsonSchemaType.String, description);
+
+    public RestParameter Within(long minimum, long? maximum = null) => this with { Minimum = minimum, Maximum = maximum };
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.OpenApi;
 using WebEtcd.Node.Api.Rest.Bodies;
@@ -10,6 +11,8 @@ internal sealed class RestSchemas(OpenApiDocument document)
     public static OpenApiSchema Text => new() { Type = JsonSchemaType.String };
 
     public static OpenApiSchema File => new() { Type = JsonSchemaType.String, Format = "binary" };
+
+    public static IList<JsonNode>? EnumOf(IReadOnlyList<string> values) => values.Count == 0 ? null : [.. values.Select(static JsonNode (value) => value)];
 
     /// <param name="hasRequiredMembers">False for a request whose members all have a default.</param>
     public IOpenApiSchema SchemaOf(JsonTypeInfo type, bool hasRequiredMembers = true)
@@ -36,13 +39,27 @@ internal sealed class RestSchemas(OpenApiDocument document)
             // Added before its members are described, because a type may contain itself.
             OpenApiSchema schema = new() { Type = JsonSchemaType.Object };
             document.AddComponent<IOpenApiSchema>(name, schema);
-            schema.Properties = type.Properties.ToDictionary(
-                static member => member.Name, member => SchemaOf(type.Options.GetTypeInfo(member.PropertyType), hasRequiredMembers));
+            schema.Properties = type.Properties.ToDictionary(static member => member.Name, member => SchemaOf(member, hasRequiredMembers));
             schema.Required = type.Properties
                 .Where(member => hasRequiredMembers && !member.IsGetNullable).Select(static member => member.Name).ToHashSet();
         }
 
         return new OpenApiSchemaReference(name, document);
+    }
+
+    private IOpenApiSchema SchemaOf(JsonPropertyInfo member, bool hasRequiredMembers)
+    {
+        IOpenApiSchema schema = SchemaOf(member.Options.GetTypeInfo(member.PropertyType), hasRequiredMembers);
+        if (member.AttributeProvider?.GetCustomAttributes(typeof(DescribedAttribute), inherit: false) is not [DescribedAttribute described])
+        {
+            return schema;
+        }
+
+        // OpenAPI 3.0 ignores all that stands beside a reference.
+        OpenApiSchema own = schema as OpenApiSchema ?? new OpenApiSchema { AllOf = [schema] };
+        own.Description = described.Text;
+        own.Enum = EnumOf(described.Values);
+        return own;
     }
 
     private static OpenApiSchema ScalarOf(Type type) => type switch

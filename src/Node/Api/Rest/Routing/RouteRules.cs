@@ -8,6 +8,9 @@ namespace WebEtcd.Node.Api.Rest.Routing;
 /// <param name="KnownParameters">The names that the query may have; null if the handler checks them.</param>
 internal sealed record RouteRules(bool EndsWhenServerStops, bool SuggestsKeys, bool RefusesBody, bool IsDescribed, string[]? KnownParameters)
 {
+    /// <summary>The conditional headers that the route does not declare.</summary>
+    public required string[] UnsupportedConditions { get; init; }
+
     public static RouteRules Of(IList<object> metadata)
     {
         IEnumerable<string> names = metadata.OfType<RestParameter>()
@@ -23,7 +26,10 @@ internal sealed record RouteRules(bool EndsWhenServerStops, bool SuggestsKeys, b
             metadata.Contains(RouteTrait.SuggestsKeys),
             metadata.Contains(RouteTrait.RefusesBody),
             !metadata.OfType<IExcludeFromDescriptionMetadata>().Any(),
-            metadata.Contains(RouteTrait.ChecksOwnParameters) ? null : [.. names]);
+            metadata.Contains(RouteTrait.ChecksOwnParameters) ? null : [.. names])
+        {
+            UnsupportedConditions = [.. ConditionalHeaders.All.Except(metadata.OfType<RestParameter>().Select(static parameter => parameter.Name))],
+        };
     }
 }
 
