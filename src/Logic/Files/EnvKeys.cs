@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using WebEtcd.Logic.Formatting;
@@ -74,16 +75,15 @@ internal static partial class EnvKeys
 
     // The groups are atomic, so the time is linear.
     [GeneratedRegex(
-        """^(export(?>\s+))?(("(?>(\\.|[^"\\]+)*)"|(?>[^\s=:]+))(?>\s*)|(?>[A-Za-z0-9_./:@%+,-]+))=""",
+        """^((export|declare(?>\s+)-x)(?>\s+))?(("(?>(\\.|[^"\\]+)*)"|(?>[^\s=:]+))(?>\s*)|(?>[A-Za-z0-9_./:@%+,-]+))=""",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Assignment();
 }
 
 /// <summary>Reads variables like shells and dotenv libraries: with comments, <c>export</c>, three kinds of quotes, and quoted values of several lines.</summary>
 /// <param name="text">The text with its own line ends.</param>
-internal sealed class EnvReader(string text)
+internal sealed partial class EnvReader(string text)
 {
-    private const string Export = "export";
     private const string Quotes = "\"'`";
 
     private int _position;
@@ -104,25 +104,55 @@ internal sealed class EnvReader(string text)
         }
     }
 
-    /// <exception cref="InvalidDataException">A line does not set a variable.</exception>
+    /// <exception cref="InvalidDataException">A line does not set a variable, or refers to one of the file.</exception>
     public KeyFile Read(int mostBytes)
     {
         KeyFile file = new(mostBytes);
-        while (SkipTo(char.IsWhiteSpace))
+        HashSet<string> names = new(StringComparer.Ordinal);
+        while (SkipComments())
         {
-            if (text[_position] == '#')
-            {
-                int start = _position;
-                _position = EndOfLine();
-                _folder = FolderOf(text[start.._position]) ?? _folder;
-                continue;
-            }
-
             string name = ReadName();
-            file.Add([.. _folder, .. BinaryText.Parse(name)], BinaryText.Parse(ReadValue(name)));
+            file.Add([.. _folder, .. BinaryText.Parse(name)], BinaryText.Parse(ReadValue(name, out _)));
+            names.Add(name);
+        }
+
+        // A reference can stand before its variable, so this takes a second pass.
+        _position = text.Contains('$', StringComparison.Ordinal) ? 0 : text.Length;
+        while (SkipComments())
+        {
+            ReadValue(ReadName(), out string expandable);
+            RefuseReferences(expandable, names);
         }
 
         return file;
+    }
+
+    /// <summary>Moves to the next variable. False at the end of the text.</summary>
+    private bool SkipComments()
+    {
+        while (SkipTo(char.IsWhiteSpace) && text[_position] == '#')
+        {
+            int start = _position;
+            _position = EndOfLine();
+            _folder = FolderOf(text[start.._position]) ?? _folder;
+        }
+
+        return _position < text.Length;
+    }
+
+    /// <summary>A shell would expand such a reference, so its text is not the value that was meant.</summary>
+    private void RefuseReferences(string value, HashSet<string> names)
+    {
+        foreach (ValueMatch match in ReferenceOrEscape().EnumerateMatches(value))
+        {
+            if (value.AsSpan(match.Index, match.Length) is ['$', not '$', ..] reference
+                && reference.TrimStart("${").ToString() is var name && names.Contains(name))
+            {
+                throw new InvalidDataException(
+                    $"Line {Line} refers to {name}, which this file sets, but an import expands no variables. "
+                    + "Write the value in full, or put it in single quotes to store it as text.");
+            }
+        }
     }
 
     /// <summary>Returns the folder that a comment names; null for any other comment.</summary>
@@ -146,10 +176,11 @@ internal sealed class EnvReader(string text)
     private string ReadName()
     {
         ReadOnlySpan<char> line = text.AsSpan(_position, EndOfLine() - _position);
-        if (line.StartsWith(Export) && line.Length > Export.Length && IsBlank(line[Export.Length]) && line[Export.Length..].TrimStart() is not (['=', ..] or []))
+        bool isDeclared = false;
+        foreach (ValueMatch command in ExportCommand().EnumerateMatches(line))
         {
-            _position += Export.Length;
-            SkipTo(IsBlank);
+            isDeclared = line.StartsWith("declare");
+            _position += command.Length;
         }
 
         string? name = text[_position] == '"' ? Unescape(ReadQuoted()) : null;
@@ -161,15 +192,31 @@ internal sealed class EnvReader(string text)
 
         if (equalsSign < 0 || (name is null ? equalsSign == _position : text[_position..equalsSign].Trim().Length > 0))
         {
-            throw new InvalidDataException($"Line {Line} is not in the form NAME=value.");
+            throw new InvalidDataException($"Line {Line} is not in the form NAME=value. Remove it, or begin it with # to make it a comment.");
         }
 
-        name ??= text[_position..equalsSign].TrimEnd();
+        if (isDeclared && text.AsSpan(equalsSign) is ['=', '$', '\'', ..])
+        {
+            throw new InvalidDataException($"Line {Line} has a value in the $'…' quotes of bash. Write it in double quotes instead.");
+        }
+
+        name ??= RequirePlain(text[_position..equalsSign].TrimEnd());
         _position = equalsSign + 1;
         return name;
     }
 
-    private string ReadValue(string name)
+    private string RequirePlain(string name)
+    {
+        string? problem = name[0] == ';' ? "begins with a semicolon. Begin a comment with #"
+            : name.Any(char.IsWhiteSpace) ? "has white space in its name. Remove any word before the name, such as set"
+            : name.EnumerateRunes().Any(static rune => Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format)
+            ? "has an invisible character in its name, such as the byte order mark of a second file. Remove it"
+            : null;
+        return problem is null ? name : throw new InvalidDataException($"Line {Line} {problem}, or put the name in double quotes if it is meant.");
+    }
+
+    /// <param name="expandable">The text in which a shell would expand references, with its escapes.</param>
+    private string ReadValue(string name, out string expandable)
     {
         int start = _position;
         SkipTo(IsBlank);
@@ -185,6 +232,7 @@ internal sealed class EnvReader(string text)
             }
 
             _position = end;
+            expandable = quoted[0] == '\'' ? "" : quoted;
 
             // Where lines end with a line feed, a carriage return belongs to the value. Elsewhere it is the editor's line end.
             return Unescape(text.AsSpan(end) is ['\n', ..] ? quoted : LineEnds.ToLineFeeds(quoted));
@@ -200,7 +248,7 @@ internal sealed class EnvReader(string text)
             LineLikeProperties = Line;
         }
 
-        return line[..comment].Trim();
+        return expandable = line[..comment].Trim();
     }
 
     /// <param name="isValue">The text reaches to the end of its line.</param>
@@ -264,4 +312,12 @@ internal sealed class EnvReader(string text)
     private static int IndexOfOrEnd(string line, string text) => line.IndexOf(text, StringComparison.Ordinal) is var at and >= 0 ? at : line.Length;
 
     private static bool IsBlank(char character) => character is ' ' or '\t';
+
+    /// <summary>Before an equals sign, "export" is the name itself.</summary>
+    [GeneratedRegex(@"^(export|declare(?>[ \t]+)-x)(?>[ \t]+)(?=[^=])", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex ExportCommand();
+
+    /// <summary>Compose escapes a dollar sign with another one.</summary>
+    [GeneratedRegex(@"\\.|\$\$|\$\{[\w.]+|\$[A-Za-z0-9_]+", RegexOptions.CultureInvariant)]
+    private static partial Regex ReferenceOrEscape();
 }

@@ -127,6 +127,7 @@ internal static class JsonKeys
             byte[] name = BinaryText.Parse(property.Name);
             switch (property.Value.ValueKind)
             {
+                case JsonValueKind.Object when property.Value.GetPropertyCount() == 0: file.AddEmptyObject(name); break;
                 case JsonValueKind.Object:
                     file.EnterFolder(name);
                     AddEntries(file, property.Value);

@@ -23,6 +23,7 @@ internal sealed class KeyFile(int mostBytes)
     public const string Formats = "An import reads an object in JSON or YAML, .env, .properties and zip.";
 
     private readonly Dictionary<string, NamedValue> _values = new(StringComparer.Ordinal);
+    private readonly List<byte[]> _emptyObjects = [];
 
     // All levels share one path, because a copy for each would multiply a long name by the depth.
     private readonly List<byte> _folder = [];
@@ -45,8 +46,11 @@ internal sealed class KeyFile(int mostBytes)
     /// <summary>Number of repeated names. The last value counts.</summary>
     public int Repeated { get; private set; }
 
-    /// <summary>A word with non-ASCII letters, to check the guess that the file is Latin-1; null when the encoding is certain.</summary>
-    public string? Guess { get; set; }
+    /// <summary>The names whose value is an empty object. A folder exists only by its keys, so they give no key.</summary>
+    public IReadOnlyList<byte[]> EmptyObjects => _emptyObjects;
+
+    public static InvalidDataException JoinedFiles(int line) =>
+        new($"Line {line} begins with a byte order mark, as after joining two files. Remove that invisible character.");
 
     public static InvalidDataException NoKeys() => new($"This file has no names and values. {Formats}");
 
@@ -75,8 +79,20 @@ internal sealed class KeyFile(int mostBytes)
         Repeated += _values.ContainsKey(text) ? 1 : 0;
         HasValues |= value is not null;
         _values[text] = new NamedValue(name, value ?? []);
-        _bytes += name.Length + (value?.Length ?? 0);
-        if (_values.Count > MostKeys || _bytes > mostBytes)
+        Charge(name.Length + (value?.Length ?? 0));
+    }
+
+    /// <exception cref="InvalidDataException">The file has too many names or bytes.</exception>
+    public void AddEmptyObject(byte[] name)
+    {
+        _emptyObjects.Add([.. _folder, .. name]);
+        Charge(_emptyObjects[^1].Length);
+    }
+
+    private void Charge(int bytes)
+    {
+        _bytes += bytes;
+        if (Math.Max(_values.Count, _emptyObjects.Count) > MostKeys || _bytes > mostBytes)
         {
             throw new InvalidDataException($"This file holds more than {MostKeys} keys or {Units.Bytes(mostBytes)}: import it in parts.");
         }

@@ -51,7 +51,6 @@ internal static class KeyFiles
 
         var file = TextFile.Read(content);
         KeyFile keys = ReadOrExplain(fileName.ToLowerInvariant(), file, mostBytes);
-        keys.Guess = file.Sample;
         keys.IsRelative = IsMarkedRelative(file.Text);
 
         // Only the export of an empty store is meant to have no keys.

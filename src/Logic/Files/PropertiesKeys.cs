@@ -32,7 +32,7 @@ internal static class PropertiesKeys
                     continue;
                 }
 
-                entryLine = lineNumber;
+                entryLine = line[0] == '\uFEFF' ? throw KeyFile.JoinedFiles(lineNumber) : lineNumber;
             }
 
             // An odd number of backslashes at the end continues the entry in the next line.

@@ -41,7 +41,7 @@ internal static partial class YamlKeys
     {
         if (!YamlReader.TryRead(text, mostBytes, out List<YamlValue> documents, out TextProblem? problem))
         {
-            throw new InvalidDataException($"Line {problem.Line} is not valid YAML: {problem.Message}");
+            throw new InvalidDataException($"Line {problem.Line} {(problem.MayBeValid ? "cannot be read" : "is not valid YAML")}: {problem.Message}");
         }
 
         KeyFile file = new(mostBytes);
@@ -82,7 +82,16 @@ internal static partial class YamlKeys
         foreach (YamlEntry entry in entries)
         {
             byte[] name = BytesOf(entry.Name);
-            if (Known(entry.Value).Entries is { } inner)
+            if (entry.Name is { IsPlain: true, Text: ['\uFEFF', ..] })
+            {
+                throw KeyFile.JoinedFiles(entry.Name.Line);
+            }
+
+            if (Known(entry.Value).Entries is [])
+            {
+                file.AddEmptyObject(name);
+            }
+            else if (entry.Value.Entries is { } inner)
             {
                 file.EnterFolder(name);
                 Add(file, inner);
@@ -101,9 +110,11 @@ internal static partial class YamlKeys
             ? value
             : throw new InvalidDataException($"Line {value.Line} has a tag that YAML does not define. Put a value that begins with ! in quotes.");
 
+    private static string TextOf(YamlValue scalar) => Known(scalar).Text ?? throw new InvalidDataException($"The name in line {scalar.Line} is not text.");
+
     private static byte[] BytesOf(YamlValue scalar)
     {
-        string text = Known(scalar).Text ?? throw new InvalidDataException($"The name in line {scalar.Line} is not text.");
+        string text = TextOf(scalar);
         try
         {
             return scalar.Tag == YamlValue.BinaryTag ? Convert.FromBase64String(text) : BinaryText.Parse(text);
@@ -143,7 +154,7 @@ internal static partial class YamlKeys
             writer.WriteStartObject();
             foreach (YamlEntry entry in entries)
             {
-                writer.WritePropertyName(BinaryText.Of(BytesOf(entry.Name)));
+                writer.WritePropertyName(TextInList(entry.Name));
                 Write(writer, entry.Value);
             }
 
@@ -163,9 +174,13 @@ internal static partial class YamlKeys
         }
         else
         {
-            writer.WriteStringValue(BinaryText.Of(BytesOf(value)));
+            writer.WriteStringValue(TextInList(value));
         }
     }
+
+    /// <summary>JSON has escapes for control characters, so only real binary data needs base64.</summary>
+    private static byte[] TextInList(YamlValue scalar) =>
+        Encoding.UTF8.GetBytes(scalar.Tag == YamlValue.BinaryTag ? BinaryText.Of(BytesOf(scalar)) : TextOf(scalar));
 
     /// <summary>Words such as <c>no</c> are booleans in YAML 1.1 and texts in 1.2, so they count only after <c>!!bool</c>.</summary>
     private static bool? BooleanOf(YamlValue scalar)
@@ -181,7 +196,7 @@ internal static partial class YamlKeys
     }
 
     // A tag of XML, a comment of JSON, white space that the tests for other formats skip, or an exported variable.
-    [GeneratedRegex(@"^(<|/[/*]|\s|export\s)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^(<|/[/*]|\s|(export|declare)\s)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex StartOfOtherFormat();
 
     [GeneratedRegex(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?\z", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

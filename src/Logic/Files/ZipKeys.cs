@@ -14,6 +14,11 @@ internal static class ZipKeys
 {
     private const string NumberedFolder = "_keys/";
     private const string NamesFile = NumberedFolder + "names.json";
+    private const string InnerNamesFile = "/" + NamesFile;
+
+    // The upper half of an entry's attributes is its Unix mode.
+    private const int TypeBits = 0xF000 << 16;
+    private const int LinkType = 0xA000 << 16;
 
     // Files in a zip cannot start with a slash. This folder stands for the leading slash of a key.
     private const string RootFolder = "_root";
@@ -60,26 +65,13 @@ internal static class ZipKeys
         {
             using ZipArchive zip = Open(content);
             KeyFile file = new(mostBytes) { IsRelative = zip.Comment == KeyFiles.RelativeMark };
-            string[] numbered = zip.GetEntry(NamesFile) is { } names ? JsonSerializer.Deserialize(ReadEntry(names, mostBytes), ZipNamesJson.Default.StringArray) ?? [] : [];
-            foreach (ZipArchiveEntry entry in zip.Entries)
+            (string Path, ZipArchiveEntry Entry)[] files = FilesOf(zip);
+            string?[] numbered = Array.Find(files, static found => found.Path == NamesFile).Entry is { } names
+                ? JsonSerializer.Deserialize(ReadEntry(names, mostBytes), ZipNamesJson.Default.StringArray) ?? []
+                : [];
+            foreach ((string path, ZipArchiveEntry entry) in files.Where(static found => found.Path != NamesFile))
             {
-                // Some Windows programs write backslashes.
-                string path = entry.FullName.Replace('\\', '/');
-                if (path == NamesFile || path.EndsWith('/') || path.StartsWith("__MACOSX/", StringComparison.Ordinal) || SystemFiles.Contains(entry.Name))
-                {
-                    continue;
-                }
-
-                if (path.Contains('\uFFFD', StringComparison.Ordinal))
-                {
-                    throw new InvalidDataException("The names in this zip are not UTF-8. Pack it with a newer program.");
-                }
-
-                int number = 0;
-                bool isNumbered = path.StartsWith(NumberedFolder, StringComparison.Ordinal)
-                    && int.TryParse(path[NumberedFolder.Length..], NumberStyles.None, CultureInfo.InvariantCulture, out number) && number < numbered.Length
-                    && numbered[number] is not null;
-                file.Add(isNumbered ? BinaryText.Parse(numbered[number]) : Encoding.UTF8.GetBytes(path.StartsWith(RootFolder + "/", StringComparison.Ordinal) ? path[RootFolder.Length..] : path), ReadEntry(entry, mostBytes));
+                file.Add(KeyOf(path, numbered), ReadEntry(entry, mostBytes));
             }
 
             return file;
@@ -88,6 +80,58 @@ internal static class ZipKeys
         {
             throw Damaged();
         }
+    }
+
+    /// <summary>Lists the files by the paths that they had before a program packed them in its own way.</summary>
+    private static (string Path, ZipArchiveEntry Entry)[] FilesOf(ZipArchive zip)
+    {
+        List<(string Path, ZipArchiveEntry Entry)> files = [];
+        foreach (ZipArchiveEntry entry in zip.Entries)
+        {
+            // Some Windows programs write backslashes.
+            string[] parts = [.. entry.FullName.Split('/', '\\').Where(static part => part != ".")];
+            string path = string.Join('/', parts);
+            if (parts is [] or [.., ""] or ["__MACOSX", _, ..] || SystemFiles.Contains(parts[^1]))
+            {
+                continue;
+            }
+
+            if (path.Contains('\uFFFD', StringComparison.Ordinal))
+            {
+                throw new InvalidDataException("The names in this zip are not UTF-8. Pack it with a newer program.");
+            }
+
+            if ((entry.ExternalAttributes & TypeBits) == LinkType)
+            {
+                throw new InvalidDataException($"{path} is a symbolic link. Pack the file that it points to, as zip does without -y.");
+            }
+
+            files.Add((path, entry));
+        }
+
+        // Any other top folder may be a part of the keys.
+        if (files.Exists(static file => file.Path == NamesFile)
+            || files.Find(static file => file.Path.EndsWith(InnerNamesFile, StringComparison.Ordinal)).Path is not { } names)
+        {
+            return [.. files];
+        }
+
+        string top = names[..^NamesFile.Length];
+        return files.Find(file => !file.Path.StartsWith(top, StringComparison.Ordinal)).Path is { } outside
+            ? throw new InvalidDataException($"{top} holds an export, but {outside} lies outside it. Pack only the content of that folder.")
+            : [.. files.Select(file => (file.Path[top.Length..], file.Entry))];
+    }
+
+    private static byte[] KeyOf(string path, string?[] numbered)
+    {
+        if (path.StartsWith(NumberedFolder, StringComparison.Ordinal) && path[NumberedFolder.Length..] is var digits && digits.All(char.IsAsciiDigit))
+        {
+            return int.TryParse(digits, CultureInfo.InvariantCulture, out int number) && numbered.ElementAtOrDefault(number) is { } name
+                ? BinaryText.Parse(name)
+                : throw new InvalidDataException($"{path} has no name in {NamesFile}. Pack that list of the export too, or remove the file.");
+        }
+
+        return Encoding.UTF8.GetBytes(path.StartsWith(RootFolder + "/", StringComparison.Ordinal) ? path[RootFolder.Length..] : path);
     }
 
     private static ZipArchive Open(byte[] content)
@@ -183,6 +227,7 @@ internal static class ZipKeys
         KeyText.IsText(name)
         && !name.AsSpan().StartsWith("_root/"u8)
         && !path.StartsWith(NumberedFolder, StringComparison.Ordinal)
+        && !path.EndsWith(InnerNamesFile, StringComparison.Ordinal)
         && !path.StartsWith("__MACOSX/", StringComparison.Ordinal)
         && path.Split('/').All(part => part.Length is > 0 and <= MaxPartLength
             && part[^1] is not ('.' or ' ')

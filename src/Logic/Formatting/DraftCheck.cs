@@ -62,4 +62,7 @@ public sealed record TextProblem(int Line, string Message)
 
     /// <summary>The text may be valid or not.</summary>
     public bool IsUnchecked { get; init; }
+
+    /// <summary>The parser refuses such a text even where it is valid. The message says how to write it instead.</summary>
+    public bool MayBeValid { get; init; }
 }

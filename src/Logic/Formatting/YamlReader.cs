@@ -75,7 +75,8 @@ internal sealed class YamlReader
         }
         catch (MistakeException mistake)
         {
-            problem = (mistake.IsSyntax ? FindTab(text, mistake.Line) : null) ?? new TextProblem(mistake.Line, mistake.Message);
+            problem = (mistake.IsSyntax ? FindTab(text, mistake.Line) : null)
+                ?? new TextProblem(mistake.Line, mistake.Message) { MayBeValid = mistake.MayBeValid };
         }
 
         return problem is null;
@@ -109,7 +110,7 @@ internal sealed class YamlReader
         {
             int line = (int)Math.Max(1, error.Start.Line);
             string hint = _bracketLine > 0 && _bracketLine < line ? $" Is the bracket of line {_bracketLine} closed?" : "";
-            throw new MistakeException(line, error.Message + hint) { IsSyntax = true };
+            throw FindLimitOfScanner(error) ?? new MistakeException(line, error.Message + hint) { IsSyntax = true };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -118,6 +119,19 @@ internal sealed class YamlReader
                 ? new MistakeException(_bracketLine, "A bracket that opens here is not closed, or has a mistake inside.")
                 : new MistakeException(_line, "The text from here on cannot be read. Check its brackets, quotes and escapes.");
         }
+    }
+
+    /// <summary>Recognizes the forms that YamlDotNet refuses although YAML allows them. Only the text of its error tells them apart.</summary>
+    private MistakeException? FindLimitOfScanner(YamlException error)
+    {
+        ReadOnlySpan<char> before = _text.AsSpan(0, Math.Min((int)error.End.Index, _text.Length));
+        ReadOnlySpan<char> line = _text.AsSpan(before.LastIndexOfAny('\n', '\r') + 1).TrimStart(' ');
+        string? remedy = error.Message.Contains("extra spaces in first line", StringComparison.Ordinal)
+            ? "This reader takes no block that begins with a line of only spaces. Remove the spaces of that empty line, or put the value in quotes."
+            : line is [':', not (' ' or '\t' or '\r' or '\n'), ..] && error.Message.Contains("did not find expected key", StringComparison.Ordinal)
+            ? "After brackets, this reader takes no name that begins with a colon. Put the name in quotes."
+            : null;
+        return remedy is null ? null : new MistakeException((int)Math.Max(1, error.Start.Line), remedy) { MayBeValid = true };
     }
 
     private YamlValue ReadValue(ParsingEvent start, int depth, bool isName = false)
@@ -295,6 +309,8 @@ internal sealed class YamlReader
         public int Line => line;
 
         public bool IsSyntax { get; init; }
+
+        public bool MayBeValid { get; init; }
     }
 }
 

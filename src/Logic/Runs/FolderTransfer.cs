@@ -33,13 +33,6 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     {
         ArgumentNullException.ThrowIfNull(options);
         KeyFile file = await ValueThreads.RunAsideAsync(() => KeyFiles.Read(fileName, content, conversions.MostBytes), call.Cancellation);
-        if (file.Guess is { } word)
-        {
-            // The page asks its user to check this guess.
-            throw new InvalidDataException(
-                $"This file is not UTF-8, so “{word}” could be read wrongly. Convert it from its encoding: iconv -f ENCODING -t utf-8.");
-        }
-
         FolderChange target = options.From is { } from ? new FolderChange(from, folder) : FolderChange.Of(file, folder);
         BulkPlanner planner = new(keys, await runs.RulesAsync(call));
         BulkPlan plan = options.Prunes ? await planner.PruneAsync(file, target, call) : await planner.ImportAsync(file, target, options.Overwrites, call);

@@ -18,6 +18,7 @@ internal sealed partial class TextReplacer
     private readonly string _find;
     private readonly StringComparison _comparison;
     private readonly LinearRegex? _regex;
+    private readonly HiddenMarks _hidden;
 
     /// <summary>The longest match whose groups are read; null if the replacement uses none.</summary>
     private readonly long? _mostCapturedCharacters;
@@ -37,6 +38,7 @@ internal sealed partial class TextReplacer
         _find = find;
         _comparison = SearchPattern.ComparisonOf(matchesCase);
         _regex = SearchPattern.Parse(find, isPattern, matchesCase);
+        _hidden = HiddenMarks.Of(find, isPattern);
         _timeLimit = timeLimit;
         if (replacement.Length > MaxReplacementLength)
         {
@@ -62,26 +64,29 @@ internal sealed partial class TextReplacer
         try
         {
             StringBuilder result = new();
+            var view = LineView.Of(text, _hidden);
+            string seen = view?.Text ?? text;
             int copied = 0;
             int from = 0;
-            while (from <= text.Length && Find(text, from) is (int start, int length))
+            while (from <= seen.Length && Find(seen, from) is { } found)
             {
                 RequireTime(cancellation);
-                if (MatchesWholeWords && !WordBounds.IsWhole(text, start, length))
+                if (MatchesWholeWords && !WordBounds.IsWhole(seen, found.Index, found.Length))
                 {
-                    from = WordBounds.Next(text, start);
+                    from = WordBounds.Next(seen, found.Index);
                     continue;
                 }
 
+                (int start, int length) = view?.InOriginal(found.Index, found.Length) ?? found;
                 int replacementStart = result.Append(text, copied, start - copied).Length;
                 copied = start + length;
-                if (!AddReplacement(result, text, start, length, mostCharacters))
+                if (!AddReplacement(result, text, view, found.Index, found.Length, mostCharacters))
                 {
                     return null;
                 }
 
                 changes?.Add(start, length, result, replacementStart);
-                from = start + Math.Max(length, 1);
+                from = found.Index + Math.Max(found.Length, 1);
             }
 
             RequireTime(cancellation);
@@ -127,6 +132,8 @@ internal sealed partial class TextReplacer
         return parts;
     }
 
+    private static string WithCrlf(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace("\n", "\r\n", StringComparison.Ordinal);
+
     private (int Index, int Length)? Find(string text, int from)
     {
         if (_regex is not null)
@@ -138,7 +145,8 @@ internal sealed partial class TextReplacer
         return index < 0 ? null : (index, _find.Length);
     }
 
-    private bool AddReplacement(StringBuilder result, string text, int start, int length, int mostCharacters)
+    /// <param name="start">The position of the match in the view, if there is one.</param>
+    private bool AddReplacement(StringBuilder result, string text, LineView? view, int start, int length, int mostCharacters)
     {
         if (length > _mostCapturedCharacters)
         {
@@ -146,11 +154,12 @@ internal sealed partial class TextReplacer
                 $"A match has {Units.Count(length)} characters, which is too long for the groups of this pattern. Match only the text that changes.");
         }
 
-        Match? match = _mostCapturedCharacters is null ? null : _regex!.Untimed.Match(text, start);
+        Match? match = _mostCapturedCharacters is null ? null : _regex!.Untimed.Match(view?.Text ?? text, start);
         foreach ((string part, int group) in _parts)
         {
-            ReadOnlySpan<char> captured = group < 0 ? [] : group == 0 ? text.AsSpan(start, length) : match!.Groups[group].ValueSpan;
-            result.Append(part).Append(captured);
+            (int Index, int Length) captured = group < 0 ? default : group == 0 ? (start, length) : (match!.Groups[group].Index, match.Groups[group].Length);
+            captured = view?.InOriginal(captured.Index, captured.Length) ?? captured;
+            result.Append(view is { IsMostlyCrlf: true } ? WithCrlf(part) : part).Append(text, captured.Index, captured.Length);
             if (result.Length > mostCharacters)
             {
                 return false;

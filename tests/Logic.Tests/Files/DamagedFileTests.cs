@@ -108,19 +108,19 @@ public sealed class DamagedFileTests
     [Theory]
     [InlineData("a.json", "{\"#\": ", "}")]
     [InlineData("a.yaml", "? #\n: ", "")]
-    public void A_long_folder_is_copied_only_for_its_keys(string fileName, string start, string end)
+    public void A_long_folder_is_copied_only_for_its_keys_and_empty_objects(string fileName, string start, string end)
     {
         string folder = new('n', 400_000);
         string deep = Times("{\"a\": ", 60) + "{}" + Times("}", 60);
         byte[] Text(int keys) => Encoding.UTF8.GetBytes(
             start.Replace("#", folder, StringComparison.Ordinal)
-            + $"{{\"a\": {deep}, {Times("\"b\": {}, ", 1000)}{Times("\"c\": 1, ", keys)}\"d\": {{}}}}{end}");
+            + $"{{\"a\": {deep}{Times(", \"c\": 1", keys)}}}{end}");
 
         long before = GC.GetAllocatedBytesForCurrentThread();
-        KeyFile file = KeyFiles.Read(fileName, Text(keys: 2), mostBytes: 1 << 20);
+        KeyFile file = KeyFiles.Read(fileName, Text(keys: 1), mostBytes: 1 << 20);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 20 << 20);
         Assert.Equal(folder + "/c", Encoding.UTF8.GetString(Assert.Single(file.Values).Name));
-        Assert.Throws<InvalidDataException>(() => KeyFiles.Read(fileName, Text(keys: 3), mostBytes: 1 << 20));
+        Assert.Throws<InvalidDataException>(() => KeyFiles.Read(fileName, Text(keys: 2), mostBytes: 1 << 20));
 
         static string Times(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
     }

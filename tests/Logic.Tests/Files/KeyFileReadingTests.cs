@@ -22,11 +22,9 @@ public sealed class KeyFileReadingTests
         const string Expected = "city=Zürich|web/port=80";
         foreach (string lines in new[] { text, text.Replace("\n", "\r\n", StringComparison.Ordinal), text.Replace('\n', '\r'), text.TrimEnd(), "\n\n" + text + "\n\n" })
         {
-            foreach (Encoding encoding in new Encoding[] { new UTF8Encoding(false), new UTF8Encoding(true), new UnicodeEncoding(false, true), new UnicodeEncoding(true, true), new UnicodeEncoding(false, false), new UnicodeEncoding(true, false) })
+            foreach (Encoding encoding in new Encoding[] { new UTF8Encoding(false), new UTF8Encoding(true), new UnicodeEncoding(false, true), new UnicodeEncoding(true, true) })
             {
-                // Without a byte order mark, only the zero byte of the first letter shows that the file is UTF-16.
-                string saved = encoding.Preamble.IsEmpty ? lines.TrimStart() : lines;
-                Assert.Equal(Expected, Told(KeyFiles.Read(name, [.. encoding.Preamble, .. encoding.GetBytes(saved)])));
+                Assert.Equal(Expected, Told(KeyFiles.Read(name, [.. encoding.Preamble, .. encoding.GetBytes(lines)])));
             }
         }
     }
@@ -40,13 +38,19 @@ public sealed class KeyFileReadingTests
         Assert.Equal($"a={json}", Told(KeyFiles.Read("a.yaml", Encoding.UTF8.GetBytes($"a: {list}\n"))));
 
     [Fact]
-    public void A_latin1_file_is_marked_as_a_guess_with_a_sample()
+    public void No_other_encoding_is_guessed()
     {
-        KeyFile file = KeyFiles.Read("a.env", Encoding.Latin1.GetBytes(Env));
-        Assert.Equal(("city=Zürich|web/port=80", "Zürich"), (Told(file), file.Guess));
-        Assert.Null(KeyFiles.Read("a.env", Encoding.Unicode.GetBytes(Env)).Guess);
-        Assert.Contains("Save it as UTF-8", Refusal("a.env", [.. "price=5 "u8, 0x80]), StringComparison.Ordinal);
-        Assert.Contains("not a text file", Refusal("a.env", "name=va\0lue"u8.ToArray()), StringComparison.Ordinal);
+        byte[][] files =
+        [
+            Encoding.Latin1.GetBytes(Env),
+            [.. Encoding.UTF8.Preamble, .. Encoding.Latin1.GetBytes(Env)],
+            Encoding.Unicode.GetBytes("a=b"),
+            Encoding.BigEndianUnicode.GetBytes("a=b"),
+            Encoding.UTF32.GetBytes("\uFEFFa=b"),
+            [.. Encoding.Unicode.GetBytes("\uFEFFa="), 0x00, 0xD8],
+            "name=va\0lue"u8.ToArray(),
+        ];
+        Assert.All(files, file => Assert.Contains("save it as UTF-8", Refusal("a.env", file), StringComparison.Ordinal));
     }
 
     [Theory]
@@ -63,6 +67,10 @@ public sealed class KeyFileReadingTests
     [InlineData("URL=http://h/?a=b&c=d", "URL=http://h/?a=b&c=d")]
     [InlineData("# why\n\nexport=1", "export=1")]
     [InlineData("\"a b\"=c", "a b=c")]
+    [InlineData("\";a\"=c", ";a=c")]
+    [InlineData("export = $'a'", "export=$'a'")]
+    [InlineData("declare -x A=\"b \\$A\"\ndeclare=1", "A=b $A|declare=1")]
+    [InlineData("A=1\nB='${A}'\nC=$HOME/$AB/$$A # $A", "A=1|B=${A}|C=$HOME/$AB/$$A")]
     public void Env_files_are_read_like_a_shell_reads_them(string text, string expected) => Assert.Equal(expected, Told(KeyFiles.Read(".env.local", Encoding.UTF8.GetBytes(text))));
 
     [Theory]
@@ -78,6 +86,8 @@ public sealed class KeyFileReadingTests
     [InlineData("a: &a {x: 1}\nb: &b {<<: *a, x: 2}\nw: {<<: *b}", "a/x=1|b/x=2|w/x=2")]
     [InlineData("w: {'<<': 1}", "w/<<=1")]
     [InlineData("a: !!binary /w==", @"a=\xff")]
+    [InlineData("a: [{\"\\x02\": \"\\x01\"}, !!binary /w==]", @"a=[{""\\u0002"":""\\u0001""},""!!binary /w==""]")]
+    [InlineData("a: \"\\n\"\n':b': [1]\n':c': |\n\n  d", @":b=[1]|:c=\nd|a=\n")]
     [InlineData("---\na: 1\n---\nb: 2", "a=1|b=2")]
     [InlineData("/etc/app: x", "/etc/app=x")]
     public void Handwritten_yaml_is_read(string text, string expected) => Assert.Equal(expected, Told(KeyFiles.Read("a.yml", Encoding.UTF8.GetBytes(text))));
@@ -91,6 +101,7 @@ public sealed class KeyFileReadingTests
     [InlineData("saved.txt", Json)]
     [InlineData("saved.txt", Yaml)]
     [InlineData("saved", Env)]
+    [InlineData("", "declare -x city=\"Zürich\"\nweb/port=80")]
     [InlineData("", "// Settings\n" + Json)]
     [InlineData("", "/* Settings\n of the shop */ " + Json)]
     public void The_content_decides_about_the_format_when_the_name_does_not(string name, string text) =>
@@ -111,6 +122,21 @@ public sealed class KeyFileReadingTests
     [InlineData("", "app.title=Issue #5", "another in .properties")]
     [InlineData("", "env=prod: \"1\"\n", "line 1 means one thing in .env and another in .yaml")]
     [InlineData("a.env", "A=1\nnonsense\nB=2", "Line 2 is not in the form NAME=value.")]
+    [InlineData("a.env", "A=1\ndeclare -x OLDPWD", "begin it with #")]
+    [InlineData("a.env", "A=1\n;B=2", "Line 2 begins with a semicolon")]
+    [InlineData("a.env", "A=1\nset B=2", "Line 2 has white space in its name")]
+    [InlineData("a.env", "A=1\n\uFEFFB=2", "Line 2 has an invisible character")]
+    [InlineData("a.env", "A\u0007=1", "Line 1 has an invisible character")]
+    [InlineData("a.env", "declare -x A=$'b\\nc'", "Write it in double quotes")]
+    [InlineData("a.env", "A=1\nB=\"x${A}\"", "Line 2 refers to A")]
+    [InlineData("a.env", "B=x/$A/y\nA=1", "Line 1 refers to A")]
+    [InlineData("a.env", "a.b=1\nB=\"\\\\${a.b:-2}\"", "put it in single quotes")]
+    [InlineData("a.yaml", "a: 1\n\uFEFFb: 2", "Line 2 begins with a byte order mark")]
+    [InlineData("a.properties", "a=1\n\uFEFFb=2", "Line 2 begins with a byte order mark")]
+    [InlineData("a.yaml", "motd: |\n  \n  a\n  \tb\n", "cannot be read: This reader takes no block that begins with a line of only spaces. Remove")]
+    [InlineData("a.yaml", ":queues:\n  - [mail, 2]\n:timeout: 25\n", "Line 3 cannot be read: After brackets")]
+    [InlineData("a.yaml", "a:\n  :b: [1]\n  :c: 2\n", "in quotes")]
+    [InlineData("a.yaml", "a:\n    b: 1\n  c: 2\n", "Line 3 is not valid YAML")]
     [InlineData("a.env", "A=\"1\"2", "Line 1 has text after")]
     [InlineData("notes.txt", "Only words.", "no names and values")]
     [InlineData("a.zip", "PK\u0003\u0004 and no more", "")]
@@ -145,6 +171,23 @@ public sealed class KeyFileReadingTests
         }
 
         Assert.Equal(@"city=Zürich\r\n|web/port=80", Told(KeyFiles.Read("folder", file.ToArray())));
+    }
+
+    [Theory]
+    [InlineData("a.json", """{"router": {"tls": {}, "port": 80}, "list": [{}], "top": {}}""")]
+    [InlineData("a.yaml", "router:\n  tls: {}\n  port: 80\nlist: [{}]\ntop: {}\n")]
+    public void Empty_objects_are_listed(string name, string text)
+    {
+        KeyFile file = KeyFiles.Read(name, Encoding.UTF8.GetBytes(text));
+        Assert.Equal("list=[{}]|router/port=80", Told(file));
+        Assert.Equal(["router/tls", "top"], file.EmptyObjects.Select(Encoding.UTF8.GetString));
+    }
+
+    [Fact]
+    public void The_list_of_empty_objects_has_a_limit()
+    {
+        string text = $"{{{string.Concat(Enumerable.Repeat("\"a\":{},", KeyFile.MostKeys + 1))}\"b\":1}}";
+        Assert.Contains("import it in parts", Refusal("a.json", Encoding.UTF8.GetBytes(text)), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,6 +21,41 @@ public sealed class TextReplacerTests
         Assert.Equal(expected, new TextReplacer(find, replacement, isPattern, matchesCase: false, Plenty).Replace(text, 1000, null, default));
 
     [Theory]
+    [InlineData("host=(.*)", "host=$1.org", true)]
+    [InlineData("(?m)^host=.*$", "host=cache", true)]
+    [InlineData("(?m)^port=80$", "port=81\ntls=on", true)]
+    [InlineData("(?m)$", ";", true)]
+    [InlineData(@"(?s)^(.*\n)(port.*\n)", "$2$1", true)]
+    [InlineData(@"\s+", " $0", true)]
+    [InlineData(@"(?m)C:\\run$", "D:", true)]
+    [InlineData("db\n\npath", "a\nb", false)]
+    public void Windows_line_ends_and_a_byte_order_mark_change_no_match_and_stay(string find, string replacement, bool isPattern)
+    {
+        const string Text = "host=db\n\npath=C:\\run\nport=80\n";
+        TextReplacer replacer = new(find, replacement, isPattern, matchesCase: true, Plenty);
+        string expected = replacer.Replace(Text, 1000, null, default)!;
+
+        Assert.NotEqual(Text, expected);
+        foreach ((string mark, string end) in new[] { ("", "\r\n"), ("\uFEFF", "\r\n"), ("\uFEFF", "\n") })
+        {
+            string text = mark + Text.ReplaceLineEndings(end);
+            Assert.Equal(mark + expected.ReplaceLineEndings(end), replacer.Replace(text, 1000, new WordChanges(text), default));
+        }
+    }
+
+    [Theory]
+    [InlineData(@"\r", "", true, "\uFEFFa\r\nb", "\uFEFFa\nb")]
+    [InlineData(@"\x0d$", "", true, "a\r\n", "a\n")]
+    [InlineData("\r\n", "\n", false, "\uFEFFa\r\nb", "\uFEFFa\nb")]
+    [InlineData(@"^\ufeff", "", true, "\uFEFFa\r\n", "a\r\n")]
+    [InlineData("\uFEFF", "", false, "\uFEFFa", "a")]
+    [InlineData("(?m)$", ";", true, "a\r\nb\nc", "a;\r\nb;\nc;")]
+    [InlineData("c", "\n", false, "a\r\nb\nc", "a\r\nb\n\n")]
+    [InlineData("b", "\r\n", false, "a\r\nb", "a\r\n\r\n")]
+    public void A_mark_that_is_named_is_found_and_each_line_keeps_its_own_end(string find, string with, bool isPattern, string text, string expected) =>
+        Assert.Equal(expected, new TextReplacer(find, with, isPattern, matchesCase: true, Plenty).Replace(text, 1000, null, default));
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void The_case_can_be_matched(bool isPattern) =>

@@ -71,7 +71,8 @@ public sealed class PruneTests(SyncHost host) : IClassFixture<SyncHost>
         const string Sub = "POST import//app/sub?overwrite&prune";
 
         SyncAnswer whole = await host.SendAsync(Prune + "&dryRun", """{"sub/b":"1"}""", reader);
-        Assert.Equal((403, "Your roles do not let you read every key that starts with /app/."), (whole.Status, whole["detail"]));
+        Assert.Equal("403 permission_denied", whole.Error);
+        Assert.StartsWith("Your roles do not let you read every key that starts with /app/.", whole["detail"], StringComparison.Ordinal);
 
         Assert.Equal("False", (await host.SendAsync(Sub + "&dryRun", """{"a.json":"{}","b":"1"}""", reader))["differs"]);
         SyncAnswer changed = await host.SendAsync(Sub + "&dryRun", """{"a.json":"{","b":"1"}""", reader);

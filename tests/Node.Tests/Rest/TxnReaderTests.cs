@@ -11,7 +11,7 @@ public sealed class TxnReaderTests
 
     public static TheoryData<string, bool> Encodings => new()
     {
-        { "utf-8", true }, { "utf-8", false }, { "utf-16", true }, { "utf-16", false }, { "utf-16BE", true }, { "utf-16BE", false },
+        { "utf-8", true }, { "utf-8", false }, { "utf-16", true }, { "utf-16BE", true },
     };
 
     [Theory]

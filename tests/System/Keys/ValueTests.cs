@@ -47,7 +47,7 @@ public sealed class ValueTests(KeysNode node) : IClassFixture<KeysNode>
     }
 
     [Theory]
-    [InlineData("""{"then":[{"op":"put","key":"city","value":"Malmö"}]}""", "is not UTF-8")]
+    [InlineData("""{"then":[{"op":"put","key":"city","value":"Malmö"}]}""", "save it as UTF-8")]
     [InlineData("""{"then":[{"op":"put","key":"city"}]}""", "must have value or value64.")]
     public async Task A_refused_transaction_names_the_cause(string latin1, string cause) =>
         Assert.Contains(cause, (await node.Client.SendAsync("POST", "/txn", Encoding.Latin1.GetBytes(latin1))).Text, StringComparison.Ordinal);

@@ -5,7 +5,6 @@ using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
-using WebEtcd.Node.Options;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
@@ -132,7 +131,7 @@ internal sealed class JsonFields
         JsonFields fields = new();
         try
         {
-            using var document = JsonDocument.Parse(ConfigText.Decode(body.ToByteArray()));
+            using var document = JsonDocument.Parse(JsonBody.ToUtf8(body.Memory, "bad_request"));
             foreach (JsonProperty field in document.RootElement.EnumerateObject())
             {
                 // A misspelled limit must not give a token without that limit.
@@ -142,7 +141,7 @@ internal sealed class JsonFields
                 }
             }
         }
-        catch (Exception error) when (error is JsonException or InvalidOperationException or FormatException or DecoderFallbackException)
+        catch (Exception error) when (error is JsonException or InvalidOperationException or FormatException)
         {
             throw Invalid($"The body must be a JSON object with {string.Join(", ", known)}");
         }

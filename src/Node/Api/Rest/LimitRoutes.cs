@@ -92,7 +92,7 @@ internal static class LimitReader
     {
         try
         {
-            using var document = JsonDocument.Parse(body.Span.StartsWith("\uFEFF"u8) ? body[3..] : body);
+            using var document = JsonDocument.Parse(JsonBody.ToUtf8(body, "bad_limit"));
             return document.RootElement.EnumerateObject().Aggregate(new FolderLimit(folder, 0, 0, ReportsOnly: false), WithField);
         }
         catch (Exception error) when (error is JsonException or InvalidOperationException)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Google.Protobuf;
 using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
@@ -154,6 +155,7 @@ internal sealed class TransferRoutes(
             result.Skipped,
             result.Unchanged,
             file.Repeated > 0 ? file.Repeated : null,
+            file.EmptyObjects.Count > 0 ? file.EmptyObjects.Select(static name => KeyText.Format(name)) : null,
             differences);
         await JsonResponse.WriteAsync(call.Http, RunAnswerBody.Complete(answer, result.Revisions, result.Steps, result.DryPlan));
     }

@@ -28,6 +28,7 @@ internal sealed class TextMatcher : IDisposable
     private readonly int _searchLength;
     private readonly LinearRegex? _regex;
     private readonly bool _matchesWholeWords;
+    private readonly HiddenMarks _hidden;
     private long _characters;
     private char[] _chars = [];
 
@@ -38,19 +39,25 @@ internal sealed class TextMatcher : IDisposable
         _searchValues = _regex is null ? SearchValues.Create([text], SearchPattern.ComparisonOf(matchesCase)) : null;
         _searchLength = text.Length;
         _matchesWholeWords = matchesWholeWords;
+
+        // One line of plain text matches alike with all line ends, so it needs no copy of a value.
+        _hidden = isPattern || text.Contains('\n', StringComparison.Ordinal) ? HiddenMarks.Of(text, isPattern) : default;
     }
 
     /// <exception cref="EtcdException">The expression takes too long for these bytes, or for all bytes so far.</exception>
     public bool TryFind(ReadOnlySpan<byte> bytes, out TextMatch match)
     {
-        ReadOnlySpan<char> text = Decode(bytes);
+        ReadOnlySpan<char> original = Decode(bytes);
+        var view = LineView.Of(original, _hidden);
+        ReadOnlySpan<char> text = view is null ? original : view.Text;
         _characters += text.Length;
         int from = 0;
         while (from <= text.Length && Find(text, from) is (int start, int length))
         {
             if (!_matchesWholeWords || WordBounds.IsWhole(text, start, length))
             {
-                match = new TextMatch(text, start, length);
+                (start, length) = view?.InOriginal(start, length) ?? (start, length);
+                match = new TextMatch(original, start, length);
                 return true;
             }
 

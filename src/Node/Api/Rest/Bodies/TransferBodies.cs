@@ -11,6 +11,7 @@ internal sealed record ImportResultBody(
     [property: Described(DescribedAttribute.Skipped)] int Skipped,
     [property: Described("The number of keys that already have the value of the file.")] int Unchanged,
     [property: Described("The number of repeated names in the file, if there are any. The last value counts.")] int? Repeated,
+    [property: Described("The names in the file whose value is an empty object, if there are any. They give no key.")] IEnumerable<string>? EmptyObjects,
     [property: Described("The keys that differ between the file and the store.")] IEnumerable<ImportedKeyBody> Keys)
     : RunAnswerBody;
 

@@ -37,7 +37,7 @@ internal static class JsonValueArray
         int taken = 0;
         foreach (KeyValue kv in page.Keys)
         {
-            ReadOnlySpan<byte> value = kv.Value.Span.StartsWith("\uFEFF"u8) ? kv.Value.Span["\uFEFF"u8.Length..] : kv.Value.Span;
+            ReadOnlySpan<byte> value = TextMarks.Strip(kv.Value.Memory).Span;
             if (Utf8.IsValid(value) && CommentedJson.IsValid(value, allowsComments: false))
             {
                 array.Write(taken++ == 0 ? [] : ","u8);

@@ -9,7 +9,6 @@ using WebEtcd.Node.Api.Counting;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Options;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Values;
 
@@ -27,7 +26,7 @@ internal static class TxnReader
     /// <exception cref="Shared.Errors.EtcdException">The transaction has too many operations, or does not fit.</exception>
     public static TxnRequest CountAndRead(ByteString body, HttpContext http, int maxTxnOps)
     {
-        ReadOnlySpan<byte> text = Utf8TextOf(body.Span);
+        ReadOnlySpan<byte> text = Utf8TextOf(body);
         if (new RequestCounter(HttpBuffers.MemoryOf(http).Objects, maxTxnOps).AdmitJson(text, TxnRequest.Descriptor, ListNames) is { } objects)
         {
             http.Response.RegisterForDispose(objects);
@@ -37,7 +36,7 @@ internal static class TxnReader
     }
 
     /// <exception cref="ProblemException">The text is not a transaction.</exception>
-    public static TxnRequest Read(ByteString body) => RequestOf(Parse(Utf8TextOf(body.Span)));
+    public static TxnRequest Read(ByteString body) => RequestOf(Parse(Utf8TextOf(body)));
 
     private static TxnRequest RequestOf(TxnDocument document)
     {
@@ -52,21 +51,10 @@ internal static class TxnReader
         return request;
     }
 
-    /// <summary>Removes a byte-order mark and decodes UTF-16, since Windows editors and shells may produce both.</summary>
-    private static ReadOnlySpan<byte> Utf8TextOf(ReadOnlySpan<byte> body) => body switch
-    {
-        [0xEF, 0xBB, 0xBF, .. var text] => text,
-        [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, not 0, ..] or [not 0, 0, ..] => Encoding.UTF8.GetBytes(ConfigText.Decode(body.ToArray())),
-        _ => body,
-    };
+    private static ReadOnlySpan<byte> Utf8TextOf(ByteString body) => JsonBody.ToUtf8(body.Memory, "bad_transaction").Span;
 
     private static TxnDocument Parse(ReadOnlySpan<byte> body)
     {
-        if (!System.Text.Unicode.Utf8.IsValid(body))
-        {
-            throw Bad("body", "is not UTF-8; send it in that encoding (in PowerShell: -ContentType 'application/json; charset=utf-8')");
-        }
-
         try
         {
             return JsonSerializer.Deserialize(body, TxnJson.Default.TxnDocument) ?? throw Bad("body", "is null");

@@ -1,4 +1,3 @@
-using System.Text;
 using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
 using WebEtcd.Dashboard.Calls;
@@ -104,14 +103,14 @@ public sealed class BulkPageTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_guessed_encoding_shows_a_word_of_the_file()
+    public void The_empty_objects_of_a_file_are_named()
     {
         _context.Store.Put("k", "v");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys");
         Choose(page, "Import…");
-        page.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromBinary(Encoding.Latin1.GetBytes("city=Zürich"), ".env"));
+        page.FindComponent<InputFile>().UploadFiles(InputFileContent.CreateFromText("web: {port: 80, tls: {}}", "a.yaml"));
         page.WaitForAssertion(
-            () => Assert.Contains("“Zürich”", page.Find(".bulk .notice--warning").TextContent, StringComparison.Ordinal),
+            () => Assert.Contains("1 empty object gives no key: web/tls", page.Find(".bulk__left").TextContent, StringComparison.Ordinal),
             DashboardContext.Patience);
     }
 
