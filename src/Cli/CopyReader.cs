@@ -57,7 +57,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
                 JsonElement answer = await remote.ReadAsync(route, ownLogin, timeout.Token);
                 if (FindOldRelease(answer, await remote.ReadReleaseAsync(timeout.Token)) is { } reason)
                 {
-                    return MemberReply.Without(address, Absence.Unread, reason, answer.GetProperty("copies")[0].GetProperty("name").ToString());
+                    return OfOldRelease(address, reason, answer.GetProperty("copies")[0].GetProperty("name").ToString());
                 }
 
                 MemberState state = StateOf(answer.GetProperty("state"));
@@ -96,7 +96,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         string name = findings.GetProperty("member").ToString();
         if (!isWaiting)
         {
-            return MemberReply.Without(address, Absence.Unread, WithoutState, name);
+            return OfOldRelease(address, WithoutState, name);
         }
 
         MemberReply reply = IsSet(findings, "empty")
@@ -105,9 +105,12 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         return reply with { PeerUrls = [.. ItemsOf(findings, "peerUrls").Select(url => url.ToString())] };
     }
 
+    private static MemberReply OfOldRelease(MemberAddress address, string reason, string name) =>
+        MemberReply.Without(address, Absence.Unread, reason, name) with { IsTooOld = true };
+
     /// <summary>Says why a running member is not read; null if it is. A proxy may hide its release.</summary>
     private static string? FindOldRelease(JsonElement answer, string release) =>
-        MemberReleases.IsTooOld(release, s_ownRelease) ? $"{MemberReleases.Explain(release, s_ownRelease)}. {MemberReleases.Step.TrimEnd('.')}"
+        MemberReleases.IsTooOld(release, s_ownRelease) ? MemberReleases.Explain(release, s_ownRelease)
         : answer.TryGetProperty("state", out JsonElement state) && state.TryGetProperty("unconfirmedLeader", out _) ? null
         : WithoutState;
 

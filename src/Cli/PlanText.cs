@@ -168,6 +168,13 @@ internal static class PlanText
                     + "read and may be newer.",
             ],
         };
+        AbsentMember[] old = [.. unread.Where(absent => absent.IsTooOld)];
+        if (old.Length > 0)
+        {
+            lines.Add($"Stop {NamesOf(old)}, start each with this release and its data, and repeat this command.");
+        }
+
+        unread = [.. unread.Except(old)];
         if (unread.Length > 0)
         {
             IEnumerable<string> urls = facts.Copies.Select(copy => copy.Address)

@@ -35,7 +35,7 @@ public sealed class DoctorPlanTests
 
     [Theory]
     [InlineData("0.27.1010857", true, "it runs release 0.27.1010857, and this release")]
-    [InlineData("0.27.1051105", true, "Stop it, and start it with this release")]
+    [InlineData("0.27.1051105", true, "works only with 0.27.1051106 or later")]
     [InlineData("", false, "its release cannot report the state of its data")]
     [InlineData("0.27.1051106", true, null)]
     [InlineData("0.2.0", true, null)]
@@ -47,6 +47,9 @@ public sealed class DoctorPlanTests
         Assert.Equal(reason is null ? [] : [("n1", Absence.Unread)], plan.Facts.Absent.Select(absent => (absent.Member.Name, absent.Absence)));
         Assert.All(plan.Facts.Absent, absent => Assert.Contains(reason!, absent.Reason, StringComparison.Ordinal));
         Assert.Equal(reason is not null, plan.Options.Count == 0);
+        string screen = string.Join('\n', PlanText.LinesOf(plan, listsCopies: true, _ => null));
+        Assert.Equal(reason is not null, screen.Contains("Stop n1, start each with this release", StringComparison.Ordinal));
+        Assert.DoesNotContain("tunnel", screen, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -217,7 +220,7 @@ public sealed class DoctorPlanTests
             {
                 Connect = _ => this,
             };
-            return (await new CopySurvey(reader) { AlwaysCompares = Release.Length > 0 || !HasState }.RunAsync([new Uri("http://n1:2379")])).Plan!;
+            return (await new CopySurvey(reader).RunAsync([new Uri("http://n1:2379")])).Plan!;
         }
 
         public Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation)

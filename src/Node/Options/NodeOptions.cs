@@ -171,7 +171,7 @@ internal sealed class BackupOptions
     /// <summary>For messages: the flags that a command needs to read the backups, each after a blank.</summary>
     public string CommandFlags => FlagOf("s3-endpoint", S3Endpoint) + FlagOf("s3-region", S3Region) + FlagOf("key-file", KeyFile);
 
-    private static string FlagOf(string name, string? value) => value is null ? "" : $" --{name} {value}";
+    private static string FlagOf(string name, string? value) => value is null ? "" : $" --{name} {CommandText.Of(value)}";
 }
 
 internal sealed class LimitOptions

@@ -67,7 +67,7 @@ public sealed class CopySurvey(ICopyReader reader)
         return new SurveyResult(withBackups, await PlanAsync(withBackups, files));
     }
 
-    private static bool DoAllServe(List<MemberReply> replies) => replies.TrueForAll(reply => reply.Own?.IsServing != false);
+    private static bool DoAllServe(List<MemberReply> replies) => replies.TrueForAll(reply => !reply.IsTooOld && reply.Own?.IsServing != false);
 
     /// <summary>Members that share a place list the same backups, and one member may answer at two addresses.</summary>
     private static string KeyOf(DataCopy copy) => copy.Kind == CopyKind.Backup

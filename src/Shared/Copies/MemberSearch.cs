@@ -17,6 +17,9 @@ public sealed record MemberReply(MemberAddress Address, string Name, CopyListing
     /// <summary>The peer URLs of a process that waits.</summary>
     public IReadOnlyList<string> PeerUrls { get; init; } = [];
 
+    /// <inheritdoc cref="AbsentMember.IsTooOld"/>
+    public bool IsTooOld { get; init; }
+
     public DataCopy? Own => Absence is null ? Listing.Copies[0] : null;
 
     public static MemberReply Without(MemberAddress address, Absence absence, string reason, string name = "") =>
@@ -105,7 +108,7 @@ public static class MemberSearch
             if (owners.All(copy => copy.Name != name) && absent.TrueForAll(other => other.Member.Name != name))
             {
                 var member = new KnownMember(0, name, []) { ClientUrls = [UrlText.Of(reply.Address.Url)] };
-                absent.Add(new AbsentMember(member, reply.Absence!.Value, reply.Reason));
+                absent.Add(new AbsentMember(member, reply.Absence!.Value, reply.Reason) { IsTooOld = reply.IsTooOld });
             }
         }
 
@@ -155,7 +158,7 @@ public static class MemberSearch
         KnownMember member = same.First() with { HasOtherData = same.Any(row => row.HasOtherData) };
         if (Array.Find(replies, reply => reply.Absence is not (null or Absence.Silent)) is { Absence: { } absence } answer)
         {
-            return new AbsentMember(member, absence, answer.Reason);
+            return new AbsentMember(member, absence, answer.Reason) { IsTooOld = answer.IsTooOld };
         }
 
         string reason = replies.Length > 0 ? replies[0].Reason

@@ -19,7 +19,11 @@ public enum Absence
 }
 
 /// <param name="Reason">What was seen, without a full stop.</param>
-public sealed record AbsentMember(KnownMember Member, Absence Absence, string Reason);
+public sealed record AbsentMember(KnownMember Member, Absence Absence, string Reason)
+{
+    /// <summary>It is <see cref="Absence.Unread"/> because of its release.</summary>
+    public bool IsTooOld { get; init; }
+}
 
 /// <summary>A folder to which an earlier plan has set data aside.</summary>
 /// <param name="Member">The running member that has listed it; null for a folder on this machine.</param>

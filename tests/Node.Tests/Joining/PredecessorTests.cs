@@ -82,13 +82,13 @@ public sealed class PredecessorTests
         _files.AddNote(NoteOf(9, OtherDirectory) with { MemberNames = ["n1", "n2", "n3"], Chains = [Chain] });
         _files.AddPiece(Chain, 5, 9);
 
-        Assert.Matches("^Choose one of three ways. .1. Mount .*Helm.* restore /backups --key-file key\n.3. .* another --backup-dir", alone);
+        Assert.Matches("^Choose one of three ways. .1. Mount .*Helm.* restore /backups --key-file 'my key'\n.3. .* another --backup-dir", alone);
         Assert.Matches(@"^If the other members \(n2, n3\) still run with their data, replace .* restore /backups --at latest --key", Explain());
 
         string Explain()
         {
             NodeOptions options = OptionsOf();
-            options.Backups.KeyFile = "key";
+            options.Backups.KeyFile = "my key";
             return PredecessorRules.Explain(PredecessorRules.Find(_files.ToListing(), "n1")!, options).NextStep;
         }
     }

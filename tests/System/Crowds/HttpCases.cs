@@ -62,7 +62,7 @@ internal static class HttpCases
         ["listCopies"] = [Get("copies")],
         ["listFindings"] = [Get("findings")],
         ["listBusiest"] = [Get("busiest")],
-        ["listBusiestOfPrefix"] = [Get("busiest/app/hard/")],
+        ["listBusiestOfPrefix"] = [Get("busiest/app/hard/?period=1h")],
         ["listSlowRequests"] = [Get("slow-requests")],
         ["getSupportFile"] = [Get("support")],
         ["createToken"] = [Call("POST", "tokens", Utf8(HardValues.Lists(1, 8000, 1)))],
@@ -80,12 +80,13 @@ internal static class HttpCases
 
     /// <summary>The page for unknown addresses stands for the endpoints below <c>/ui</c> that are no pages.</summary>
     public static Dictionary<string, CrowdRequest[]> Pages { get; } = new(
-        "txn storage watchers settings busiest metrics trace users slow-requests follow logs raft help cluster elections members playground leases copy"
+        "txn storage watchers settings metrics trace users slow-requests follow logs raft help cluster elections members playground leases copy"
             .Split(' ').ToDictionary(static name => "/ui/" + name, static name => (CrowdRequest[])[Page("/" + name)]))
     {
         ["/ui"] = [Page("")],
         ["/ui/changes"] = [Page("/changes?prefix=app/")],
         ["/ui/watch"] = [Page("/watch?key=app/hard/flags")],
+        ["/ui/busiest"] = [Page("/busiest?prefix=app/hard/&period=1h")],
         ["/ui/diff"] = [Page("/diff?prefix=app/hard/&from=70")],
         ["/ui/restore"] = [Page("/restore?prefix=app/hard/&asof=70")],
         ["/ui/keys"] =
