@@ -269,7 +269,7 @@ internal sealed class ChangesOptions() : ClientOptions<ChangesOptions>("changes"
 /// <param name="Changes">Newest first.</param>
 /// <param name="Revision">The list has no later change.</param>
 /// <param name="IsCut">Whether the limit has left older changes out.</param>
-/// <param name="Hint">What else the list leaves out; null for nothing, and from members of earlier releases.</param>
+/// <param name="Hint">What else the list leaves out; null for nothing.</param>
 internal sealed record PastChanges(List<JsonElement> Changes, long Revision, bool IsCut, string? Hint);
 
 /// <summary>Reads changes from a member over its REST API.</summary>

@@ -4,7 +4,7 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Peers;
 
-/// <summary>The last field of a hello for raft messages. Earlier releases neither send nor read it.</summary>
+/// <summary>The last field of a hello for raft messages.</summary>
 /// <param name="Index">The <see cref="UrlClaim.Index"/> of the sender's URLs.</param>
 /// <param name="DialedChecksum">Stands for the URL that the sender has dialed; empty if it is unknown.</param>
 internal readonly record struct HelloUrls(ulong Index, string DialedChecksum)

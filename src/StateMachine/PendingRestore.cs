@@ -33,7 +33,7 @@ public sealed class PendingRestore : IRevisionVisitor
     /// <summary>The memory that this restore holds now, by <see cref="IndexSize"/>.</summary>
     public long IndexBytes => IndexSize.RestoredBytesOf(_restorer, _tables.Leases.Count) + NoteBytes;
 
-    /// <summary>A leader of an earlier release has notes too, but does not count them. This member's own are then the best guess.</summary>
+    /// <summary>An old checkpoint has notes too, but no count of them. This member's own are then the best guess.</summary>
     private long NoteBytes => _tables.Origins is { NoteBytes: > 0 } origins ? origins.NoteBytes : IndexSize.NoteBytesOf(_machine);
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace WebEtcd.Cli.Secrets;
 /// <summary>The commands <c>tls client</c>, <c>tls list</c> and <c>tls withdraw</c>. Each returns its output.</summary>
 internal sealed partial class ClientCertificates(SecretFolder folder, DateTimeOffset now)
 {
-    private const string Unlisted = "Certificates from earlier releases, or from another copy of the directory, are not listed";
+    private const string Unlisted = "Certificates from releases up to 0.26.12290459, or from another copy of the directory, are not listed";
 
     public string Issue(string user, int days, string outDirectory)
     {
@@ -87,7 +87,6 @@ internal sealed partial class ClientCertificates(SecretFolder folder, DateTimeOf
 
 
             Copy {folder.SecretFile} to all members now. Each then refuses such certificates, and closes their connections within seconds.
-            A member of an earlier release continues to accept them.
             The Cluster page must show {after.Notes.Withdrawals.Count} under "Revocations" for each member.
             The user's password and tokens stay valid. 'webetcd tls client' issues a new certificate.
             """;

@@ -150,7 +150,7 @@ internal sealed class TlsCommandOptions() : CommandOptions<TlsCommandOptions>("t
         new("out", null, "Directory for the files of a client. Default: the current one.", (o, v) => o.OutDirectory = FlagText.RequireText(v)),
         new(
             "unlisted", "false",
-            "Revoke by a user or serial number that is not in 'tls list', such as a certificate from an earlier release.",
+            "Revoke by a user or serial number that is not in 'tls list', such as a certificate from another copy of the directory.",
             (o, v) => o.IsUnlisted = FlagText.ParseBoolean(v)) { IsSwitch = true },
     ];
 

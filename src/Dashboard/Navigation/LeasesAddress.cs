@@ -49,7 +49,7 @@ public sealed record LeasesAddress(long? After, long? Lease, bool Granting)
         return ids.OfType<long>().Distinct();
     }
 
-    /// <summary>Without a minus sign, which members of earlier releases cannot read.</summary>
+    /// <summary>Without a minus sign.</summary>
     private static string? FormatParameter(long? id) => id is { } lease ? Units.MemberId((ulong)lease) : null;
 
     private LeasesAddress Bind(PageQuery query) => new(

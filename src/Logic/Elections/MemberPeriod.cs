@@ -5,7 +5,7 @@ namespace WebEtcd.Logic.Elections;
 
 /// <summary>The time in which a member belonged to the cluster, on the clock of the serving node. Open ends are the least and the greatest time.</summary>
 /// <param name="VoterFrom">Until then the member was a learner.</param>
-/// <param name="Tenure">Null for a member that an earlier release has removed. Only its events are left.</param>
+/// <param name="Tenure">Null for a member that was removed before the tables recorded tenures. Only its events are left.</param>
 internal sealed record MemberPeriod(ulong Member, string Name, DateTimeOffset From, DateTimeOffset VoterFrom, DateTimeOffset Until, MemberTenure? Tenure)
 {
     /// <summary>A member that starts applies old changes of the membership again, at the latest this long after it has found its leader.</summary>

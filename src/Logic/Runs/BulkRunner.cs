@@ -23,7 +23,7 @@ internal sealed class BulkRunner(
     /// <summary>How long a step gives way to the programs of a folder that use its whole rate.</summary>
     private static readonly TimeSpan MaxGivingWay = TimeSpan.FromSeconds(5);
 
-    /// <summary>Other members, also of earlier releases, call a run unfinished after ten seconds without an entry.</summary>
+    /// <summary>Other members call a run unfinished after ten seconds without an entry.</summary>
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(2);
 
     private static readonly EtcdError Superseded = new(

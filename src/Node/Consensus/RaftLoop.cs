@@ -264,7 +264,6 @@ internal sealed class RaftLoop
         _payloads.Clear();
         _payloadProposals.Clear();
 
-        // Followers set the time too, because a leader of an older release does not.
         long nowMs = proposals.Count > 0 ? WallClockMs() : 0;
         long timestamp = proposals.Count > 0 ? Stopwatch.GetTimestamp() : 0;
         ulong leader = _node.SoftState.Leader;

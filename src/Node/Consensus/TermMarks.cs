@@ -8,7 +8,7 @@ namespace WebEtcd.Node.Consensus;
 /// Members that were set back usually give their next term a number that was used before, so that Raft takes other entries for the same. Hence a
 /// follower adds the last row of its <see cref="TermTable"/> to each message that counts for a quorum. A leader whose history lacks that row ignores
 /// the message, so that it sends nothing to append and confirms no read, and tells the follower with a rejecting heartbeat.
-/// Earlier releases neither send nor read these fields. Raft thread only.
+/// Raft thread only.
 /// </summary>
 internal sealed class TermMarks(EtcdStateMachine stateMachine, IPeerTransport peers, Divergence divergence)
 {

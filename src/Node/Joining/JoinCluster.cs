@@ -24,7 +24,7 @@ internal interface IJoinCluster
 
     bool IsRemoved(ulong memberId);
 
-    /// <summary>A member that runs without --join answers like an earlier release.</summary>
+    /// <summary>A member that runs without --join lacks the method.</summary>
     Task<PeerAnswer<JoinStanding>> AskMemberAsync(ulong memberId, JoinStanding own, CancellationToken cancellation);
 
     /// <summary>Waits until a quorum has confirmed the leader, and all committed entries are applied here.</summary>

@@ -38,7 +38,7 @@ internal sealed class JoinSurveyor(IJoinNetwork network, TimeProvider time)
     /// <summary>Limit for the addresses of one name, and for the URLs that answers add to a round.</summary>
     private const int MaxTargets = 64;
 
-    /// <summary>Whether the error of a call shows a member that runs without --join. Earlier releases deny the call.</summary>
+    /// <summary>Whether the error of a call shows a member that runs without --join. One that is too old denies the call, and still counts.</summary>
     public static bool IsFromMemberWithoutJoin(EtcdError error) => error.Code is StatusCode.Unimplemented or StatusCode.PermissionDenied;
 
     public async Task<JoinSurvey> AskAsync(IEnumerable<Uri> urls, JoinStanding own, TimeSpan limit, CancellationToken cancellation)

@@ -25,7 +25,7 @@ internal sealed class MemberProbe(PeerClient client) : IMemberProbe
 {
     private const int MaxAddresses = 64;
 
-    /// <summary>The answer to the call: etcd's member list, followed by fields that earlier releases skip.</summary>
+    /// <summary>The answer to the call: etcd's member list, followed by further fields.</summary>
     public static ReadOnlyMemory<byte> Encode(
         MemberListResponse list, ulong directoryId, IEnumerable<ulong> forcedIds, IEnumerable<PeerLinkView>? links = null)
     {

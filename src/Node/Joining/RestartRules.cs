@@ -38,7 +38,7 @@ internal sealed record MemberAnswer(NodeIdentity Identity, IReadOnlyList<MemberR
     /// <summary>The members that it has removed with --force-new-cluster.</summary>
     public IReadOnlyList<ulong> ForcedIds { get; init; } = [];
 
-    /// <summary>Where it is connected to members with host names; empty from earlier releases.</summary>
+    /// <summary>Where it is connected to members with host names.</summary>
     public IReadOnlyList<PeerLocation> Locations { get; init; } = [];
 }
 

@@ -202,8 +202,8 @@ internal sealed record MemberHeap(string Name, long Bytes)
     public long IndexLimitBytes { get; } = Ceilings.KeysOf(Bytes);
 
     /// <summary>
-    /// The member table outlives restarts. The view of a member that answers goes first, because a member of an earlier release has no
-    /// limit in the table, or the one from before its downgrade.
+    /// The member table outlives restarts. The view of a member that answers goes first, because the table has no limit, or an
+    /// outdated one, until that member has announced itself.
     /// </summary>
     public static MemberHeap Of(MemberRecord member, MemberView? view)
     {

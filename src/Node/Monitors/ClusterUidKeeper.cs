@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Monitors;
 /// <summary>
 /// Keeps the UID, which tells this cluster's alerts from those of all others. Names and etcd's cluster ID repeat with the same flags.
 /// The UID is the lowest identity of the members' data directories, which are random. It is stored, so that it outlasts that member.
-/// A member lacks the stored UID if an earlier release has applied the entry. It then proposes one again, and the last one counts for all.
+/// A member lacks the stored UID if its checkpoint is from a release that did not know the entry. It then proposes one again, and the last one counts for all.
 /// </summary>
 /// <param name="isForced">True after --force-new-cluster. The original of the data may still run, so the UID is replaced.</param>
 internal sealed class ClusterUidKeeper(

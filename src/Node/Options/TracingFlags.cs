@@ -37,7 +37,7 @@ internal static class TracingFlags
 
     public static bool Has(string name) => All().Any(flag => flag.Names.Contains(name));
 
-    /// <summary>Sets <see cref="TracingOptions.Export"/>. No mistake prevents the start, because earlier releases start with any value.</summary>
+    /// <summary>Sets <see cref="TracingOptions.Export"/>. No mistake prevents the start, because a node must not fail for its tracing.</summary>
     public static void Complete(
         TracingOptions tracing, IReadOnlyDictionary<string, string?> env, List<EffectiveOption> effective, List<string> warnings)
     {

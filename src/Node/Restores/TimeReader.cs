@@ -117,7 +117,7 @@ internal sealed class TimeReader(FileCheck files, long timeMs, Predicate<FileVer
             }
         }
 
-        // Revisions that a member of the first release has proposed have no time.
+        // Revisions that 0.1.0 has written have no time.
         return _read[(piece, afterRevision)] = times.Count > 0 ? times : [new RevisionTime(piece.To.Revision, piece.To.TimeMs)];
     }
 }

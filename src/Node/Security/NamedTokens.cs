@@ -117,7 +117,7 @@ internal sealed class NamedTokens(EtcdStateMachine machine, ReadIndexCoordinator
     /// <exception cref="EtcdException">The token has ended, or its limits forbid the request.</exception>
     public async ValueTask<RequestHeader> CreateHeaderAsync(InternalRaftRequest request, AuthIdentity caller, CallContext context)
     {
-        // A forbidden request stays out of the log: an older release, which ignores the limits, would carry it out when it replays the log.
+        // A forbidden request stays out of the log.
         if (caller.IsLimited && IsDenied(request, caller))
         {
             // The user may have got a role a moment ago.

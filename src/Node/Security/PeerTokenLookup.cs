@@ -59,7 +59,7 @@ internal sealed class PeerTokenLookup(IPeerTransport peers, MembershipStore memb
             peers.AskAsync(other, PeerMethod.FindToken, request, FindTokenResponse.Parser.ParseFrom, LookupTimeout, time, lookup.Token));
         await foreach (Task<PeerAnswer<FindTokenResponse>> answer in Task.WhenEach(answers))
         {
-            // A member that is silent or has an earlier release counts as a member without the token.
+            // A member that is silent counts as a member without the token.
             if ((await answer).Value is { User.Length: > 0 } found)
             {
                 await lookup.CancelAsync();

@@ -42,7 +42,7 @@ internal sealed class SignOutList(TimeProvider time)
         {
             foreach (SignOutRow row in rows)
             {
-                // A member of an earlier release passes rows on without the mark, and its copy may arrive first.
+                // A copy of the row without the mark may arrive first.
                 if (!_rows.TryGetValue(row.Fingerprint, out Row? known) || (row.IsReplaced && !known.IsReplaced))
                 {
                     _rows[row.Fingerprint] = new Row(row.Fingerprint, row.User, NowMs + row.RemainingMs, row.IsReplaced, ++_lastNumber);

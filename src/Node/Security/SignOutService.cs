@@ -10,7 +10,7 @@ namespace WebEtcd.Node.Security;
 
 /// <summary>
 /// Ends logins, and sends the <see cref="SignOutList"/> to the other members. It uses no log entry, so it works
-/// without a quorum and beside earlier releases. Each member passes on all rows that it has, so a member that
+/// without a quorum. Each member passes on all rows that it has, so a member that
 /// was down or cut off gets them from any other.
 /// </summary>
 /// <param name="findOthers">Returns the IDs of the other members.</param>
@@ -147,7 +147,7 @@ internal sealed class SignOutService(
 
     private async Task SendMissingAsync(ulong member, CancellationToken cancellation)
     {
-        // The first call is empty, so a member that is silent or has an earlier release costs little.
+        // The first call is empty, so a member that is silent costs little.
         (ulong listId, long position) = _confirmed.GetValueOrDefault(member);
         var request = new SignOutsRequest();
         while (await SendAsync(member, request, cancellation) is { } response)

@@ -93,7 +93,7 @@ internal sealed class Proposer(
     public ValueTask<TResponse> ProposeAsLeaderAsync<TResponse>(InternalRaftRequest request, CancellationToken cancellation, bool isPriority = false)
         where TResponse : class, IMessage => ProposeAsRootAsync<TResponse>(request, isForLeaderOnly: true, isPriority, cancellation);
 
-    /// <summary>Whether only the proposing member checks the caller. The state machine must keep applying these as earlier releases do.</summary>
+    /// <summary>Whether only the proposing member checks the caller. The state machine must keep applying these from old logs without a check.</summary>
     internal static bool IsUncheckedWhenApplied(InternalRaftRequest request) =>
         request is { Alarm: not null } or { Compaction: not null } or { FolderLimit: not null } or { DowngradeInfoSet: not null };
 

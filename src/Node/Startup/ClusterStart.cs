@@ -120,7 +120,7 @@ internal sealed record ClusterStart(NodeIdentity Identity, IReadOnlyList<MemberR
         ? options.Cluster.InitialClusterToken + string.Concat(UrlText.Of(options.Follow.Endpoints))
         : options.Cluster.InitialClusterToken;
 
-    // Compared as parsed URLs, since members of earlier releases omit the default port of a scheme.
+    // Compared as parsed URLs, since old member tables omit the default port of a scheme.
     private static Uri[] UrlsOf(Member member) => [.. member.PeerURLs.Select(url => new Uri(url))];
 
     private static IReadOnlyList<PeerAddress> PeersOf(IEnumerable<MemberRecord> members, ulong ownId) =>

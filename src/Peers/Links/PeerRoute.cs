@@ -6,7 +6,7 @@ namespace WebEtcd.Peers.Links;
 
 /// <summary>A peer's open connection for raft messages to this member.</summary>
 /// <param name="Source">The address that the connection comes from.</param>
-/// <param name="Origin">Null from earlier releases.</param>
+/// <param name="Origin">Null if the hello has none.</param>
 internal sealed record Arrival(IPAddress? Source, PeerOrigin? Origin, UrlClaim Claim, HelloUrls UrlFacts)
 {
     /// <summary>Null if NAT or a proxy lies between, or if the process was started under another URL.</summary>

@@ -13,7 +13,7 @@ internal static class LinkFrames
         buffer.End();
     }
 
-    /// <summary>The ninth byte asks for reports. Earlier releases ignore that byte, and would close the connection at a report.</summary>
+    /// <summary>The ninth byte asks for reports.</summary>
     public static void WritePing(FrameBuffer buffer, long timestamp)
     {
         Span<byte> body = buffer.Begin(FrameKind.Ping, sizeof(long) + 1);

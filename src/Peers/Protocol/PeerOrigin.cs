@@ -15,7 +15,7 @@ internal sealed record PeerOrigin(IPAddress Address, IReadOnlyList<string> UrlCh
 
     public static PeerOrigin Of(IPAddress address, IEnumerable<Uri> urls) => new(address, [.. urls.Take(MaxUrls).Select(ChecksumOf)]);
 
-    /// <summary>Returns null for a text that does not begin with an address. Earlier releases send none.</summary>
+    /// <summary>Returns null for a text that does not begin with an address.</summary>
     public static PeerOrigin? Parse(string text)
     {
         string[] words = text.Split(' ');

@@ -34,7 +34,7 @@ public sealed record DataCopy(CopyKind Kind, string Name, CopySummary Summary, u
     /// <summary>The flags of <c>snapshot restore</c>: those that select this backup, or those that describe this member.</summary>
     public string RestoreArguments { get; init; } = "";
 
-    /// <summary>Whether a backup counts only by the names of its files: the time ran out, or an earlier release has listed it.</summary>
+    /// <summary>Whether a backup counts only by the names of its files, because the time ran out.</summary>
     public bool IsUnchecked { get; init; }
 
     /// <summary>The folder of <see cref="DataDirectory"/> to which this data was set aside; null for data that a member would start with.</summary>

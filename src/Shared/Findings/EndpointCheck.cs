@@ -12,7 +12,7 @@ public sealed record EndpointReport(string Address, string ClusterId, string Mem
     /// <summary>Whether the process has not started as a member.</summary>
     public bool IsWaiting { get; init; }
 
-    /// <summary>Whether the processes of most members are known. Those of earlier releases are not.</summary>
+    /// <summary>Whether the processes of most members are known.</summary>
     internal bool HearsQuorum => Members.Count(member => member.Process is not null) > Members.Count / 2;
 }
 
@@ -99,7 +99,7 @@ public static class EndpointCheck
 
         if (reports.FirstOrDefault(report => report.Members.All(member => member.Process is null)) is { } old)
         {
-            return $"{old.Member} does not report enough to verify this, probably because it runs an earlier release";
+            return $"{old.Member} does not report enough to verify this";
         }
 
         if (reports.FirstOrDefault(report => report.Leader is null) is { } leaderless)

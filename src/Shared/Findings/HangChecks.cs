@@ -17,7 +17,6 @@ public static class HangChecks
 
     public static bool HasHangingDisk(MemberView member) => member.Reachable && WaitOf(member) >= OpenWaits.HangTime;
 
-    /// <summary>Earlier releases report only the sync of their log.</summary>
     private static TimeSpan WaitOf(MemberView member) =>
         member.Storage.LongestWait > member.Storage.RunningSync ? member.Storage.LongestWait : member.Storage.RunningSync;
 

@@ -4,7 +4,7 @@ namespace WebEtcd.Shared.Findings;
 
 /// <summary>
 /// Measures <see cref="ClusterView.Lags"/> from a series of views. Lag is a time, because a busy or distant member always lacks many entries.
-/// Every member measures for itself, so that a leader of an earlier release and a change of the leader need no rule. Not thread-safe.
+/// Every member measures for itself, so that a change of the leader needs no rule. Not thread-safe.
 /// </summary>
 public sealed class LagMeter
 {

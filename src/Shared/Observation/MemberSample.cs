@@ -24,10 +24,10 @@ public readonly record struct MemberSample
 
     public double TxnsPerSecond { get; init; }
 
-    /// <summary>The transactions that can write; null in the samples of earlier releases.</summary>
+    /// <summary>The transactions that can write; null in old archives.</summary>
     public double? WriteTxnsPerSecond { get; init; }
 
-    /// <summary>The read-only transactions; null in the samples of earlier releases.</summary>
+    /// <summary>The read-only transactions; null in old archives.</summary>
     public double? ReadTxnsPerSecond { get; init; }
 
     /// <summary><see cref="TxnP50Ms"/> without read-only transactions. It is not stored, so it is null for samples from the disk.</summary>
@@ -55,10 +55,10 @@ public readonly record struct MemberSample
 
     public double ProposalsPending { get; init; }
 
-    /// <summary>A counter that starts with the member. Earlier releases read it from the archive; charts use <see cref="NewFailures"/>.</summary>
+    /// <summary>A counter that starts with the member. Old archives have only this; charts use <see cref="NewFailures"/>.</summary>
     public double ProposalsFailed { get; init; }
 
-    /// <summary>A counter that starts with the member. Earlier releases read it from the archive; charts use <see cref="Elections"/>.</summary>
+    /// <summary>A counter that starts with the member. Old archives have only this; charts use <see cref="Elections"/>.</summary>
     public double LeaderChanges { get; init; }
 
     public double SizeBytes { get; init; }

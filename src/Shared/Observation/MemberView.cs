@@ -466,11 +466,11 @@ public sealed record TrafficView
     [FieldNumber(22)]
     public LatencyView WriteLatency { get; init; } = LatencyView.None;
 
-    /// <summary>The read-only part of <see cref="TxnsPerSecond"/>. Earlier releases do not report it, so all their transactions count as writes.</summary>
+    /// <summary>The read-only part of <see cref="TxnsPerSecond"/>.</summary>
     [FieldNumber(23)]
     public double ReadTxnsPerSecond { get; init; }
 
-    /// <summary><see cref="TxnLatency"/> without read-only transactions. Earlier releases do not report it.</summary>
+    /// <summary><see cref="TxnLatency"/> without read-only transactions.</summary>
     [FieldNumber(24)]
     public LatencyView WriteTxnLatency { get; init; } = LatencyView.None;
 

@@ -9,7 +9,7 @@ namespace WebEtcd.Shared.Secrets;
 /// <param name="Generations">All are trusted, and the first one signs.</param>
 internal sealed record ClusterSecret(IReadOnlyList<SecretGeneration> Generations)
 {
-    /// <summary>Earlier releases refuse a larger file.</summary>
+    /// <summary>The previous release refuses a larger file too.</summary>
     private const int MaxFileBytes = 64 << 10;
 
     /// <summary>Leaves room for two generations, for the longest names for browsers, and for other line ends.</summary>

@@ -6,8 +6,8 @@ using System.Text.RegularExpressions;
 namespace WebEtcd.Shared.Secrets;
 
 /// <summary>
-/// What a secret file says beside its authorities. It is text outside the PEM blocks, which earlier releases skip, so they can use the
-/// same file. Immutable.
+/// What a secret file says beside its authorities. It is text outside the PEM blocks, which old files
+/// lack. Immutable.
 /// </summary>
 internal sealed partial record SecretNotes(BrowserNames BrowserNames, IReadOnlyList<Withdrawal> Withdrawals)
 {

@@ -5,7 +5,7 @@ namespace WebEtcd.Shared.Values;
 
 /// <summary>
 /// The runs that have begun and not ended. Each transaction of a run changes the table in the same entry, so the counts are exact after any crash.
-/// Earlier releases drop the table, so no key, hash or backup may depend on it. One thread may change it while others read.
+/// Old checkpoints lack the table, so no key, hash or backup may depend on it. One thread may change it while others read.
 /// </summary>
 public sealed class RunTable
 {

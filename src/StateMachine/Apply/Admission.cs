@@ -9,7 +9,7 @@ namespace WebEtcd.StateMachine.Apply;
 
 /// <summary>
 /// Decides whether a committed request may take effect. It reads only replicated state, so all members decide alike.
-/// That includes members of earlier releases: neither a row of the table nor the order of the errors may change.
+/// An old log must give the same result again, so neither a row of the table nor the order of the errors may change.
 /// </summary>
 internal sealed class Admission(AlarmStore alarms, AuthStore auth, Lessor lessor, FollowStore follow)
 {

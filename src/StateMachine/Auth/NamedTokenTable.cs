@@ -37,8 +37,8 @@ public sealed class NamedTokenTable
 }
 
 /// <summary>
-/// Changes of named tokens. They leave the auth revision as it is: otherwise each of them would make all JWTs outdated, and a member of
-/// an older release, which skips them, would have another revision.
+/// Changes of named tokens. They leave the auth revision as it is: otherwise each of them would make all JWTs outdated, and an old
+/// log would give another revision.
 /// </summary>
 internal sealed class NamedTokenChanges(AuthStore store)
 {
@@ -77,7 +77,7 @@ internal sealed class NamedTokenChanges(AuthStore store)
 
     private EtcdError? Revoke(string id, ulong index)
     {
-        // The index is set for an unknown token too, so that it is the same on a member that has lost its tokens in an older release.
+        // The index is set for an unknown token too, so that it is the same on a member whose old checkpoint lacks the tokens.
         bool exists = store.State.NamedTokens.Find(id) is not null;
         Save(store.State.NamedTokens.Without(id, index));
         return exists ? null : CredentialErrors.TokenNotFound;

@@ -20,7 +20,7 @@ public sealed class MembershipStore
     /// <summary>Target version of a downgrade; empty after a cancelled downgrade; null if no downgrade was ever requested.</summary>
     public string? DowngradeTarget { get; private set; }
 
-    /// <summary>Names the cluster in notifications; 0 for none. Earlier releases drop it, so no hash or backup has it.</summary>
+    /// <summary>Names the cluster in notifications; 0 for none. Old checkpoints lack it, so no hash or backup has it.</summary>
     public ulong ClusterUid { get; internal set; }
 
     public TenureTable Tenures { get; } = new();

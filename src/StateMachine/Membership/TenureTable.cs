@@ -5,7 +5,7 @@ namespace WebEtcd.StateMachine.Membership;
 
 /// <summary>
 /// The tenures of the members, and of the last removed ones. Changed on the apply thread, read on any thread.
-/// Earlier releases drop them at their next checkpoint, so members may differ here. Only pages may depend on them: no entry, hash or backup does.
+/// Old checkpoints lack them, so members may differ here. Only pages may depend on them: no entry, hash or backup does.
 /// </summary>
 public sealed class TenureTable
 {

@@ -16,7 +16,7 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
 
     internal string LockFile => Path.Combine(Member, "LOCK");
 
-    /// <summary>Path of the reserve file below the root. Earlier versions treat it as a scratch file and delete it.</summary>
+    /// <summary>Path of the reserve file below the root. Its name is that of a scratch file, as in existing directories.</summary>
     private const string ReserveFile = MemberName + "/" + ScratchFiles.ReserveName;
 
     internal string Wal => Path.Combine(Member, "wal");
@@ -25,8 +25,7 @@ internal sealed class DirectoryLayout(IDisk disk, string root)
     internal string LogLockFile => Path.Combine(Wal, LogDirectory.LockName);
 
     /// <summary>
-    /// Directory of the cluster's history for the dashboard. Older releases treat it as an unreferenced store: they open the data directory normally, and
-    /// delete the files in this directory.
+    /// Directory of the cluster's history for the dashboard. Existing directories name it like a store.
     /// </summary>
     internal string History => Path.Combine(Member, HistoryName);
 

@@ -9,7 +9,7 @@ namespace WebEtcd.Storage.DataDirectory;
 /// </summary>
 public static class LogUser
 {
-    /// <summary>Earlier releases accept only known names and scratch files in a log directory.</summary>
+    /// <summary>Existing log directories have it under the name of a scratch file.</summary>
     internal const string Name = ScratchFiles.Prefix + "data-dir";
 
     private const int MaxBytes = 32 << 10;

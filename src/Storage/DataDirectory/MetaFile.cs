@@ -320,8 +320,7 @@ internal sealed record MetaRecord(
 }
 
 /// <summary>
-/// The identities of data directories. META stores them after its first two slots. Older releases read and write only those two slots, so the
-/// identities are kept if an older release runs.
+/// The identities of data directories. META stores them after its first two slots. An old META has only those two.
 /// <code>
 /// 0 u32 crc32c over [4, 4096)   4 u32 magic "WED1"   8 u64 generation   16 u64 own identity   24 u32 count   28 zeros
 /// 32 for each other member: u64 member id, u64 identity

@@ -5,8 +5,8 @@ using WebEtcd.Storage.Disk;
 namespace WebEtcd.Storage.DataDirectory;
 
 /// <summary>
-/// A small file in the folder <c>member</c> that is replaced as a whole. Earlier releases refuse a directory with unknown files, so it is
-/// named like a scratch file, which they delete. Not thread-safe.
+/// A small file in the folder <c>member</c> that is replaced as a whole. Existing directories have it under the name
+/// of a scratch file. Not thread-safe.
 /// <code>0 u32 crc32c over [4, end)   4 u32 magic   8 content</code>
 /// </summary>
 public class NoteFile

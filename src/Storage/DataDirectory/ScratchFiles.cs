@@ -27,7 +27,7 @@ public sealed class ScratchFiles
 
     internal static bool IsScratch(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>Whether a start deletes this file. Some files have such a name only so that earlier releases accept them.</summary>
+    /// <summary>Whether a start deletes this file. Some files of existing directories only have such a name, and stay.</summary>
     internal static bool IsLeftover(string name) =>
         IsScratch(name)
         && name is not (ReserveName or JoinFile.Name or NoteFile.RestoreName or NoteFile.VerificationName or NoteFile.DamageName or NoteFile.AddressesName);

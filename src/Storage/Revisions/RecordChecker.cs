@@ -65,7 +65,7 @@ internal sealed class RecordChecker(OutlineBuilder? outline = null, Action? thro
         return true;
     }
 
-    /// <summary>Null for a later part. In the stores of earlier releases, a value can make a sound one look like a first part.</summary>
+    /// <summary>Null for a later part. In old stores, a value can make a sound one look like a first part.</summary>
     internal static uint? ChecksumIn(RevisionKey key, ReadOnlySpan<byte> part) => key.Part == 0 ? RevisionCodec.StoredChecksum(part) : null;
 
     public void Visit(long address, in LogRecord record)

@@ -138,7 +138,7 @@ internal sealed class RevisionDevice : StorageDeviceBase
     }
 
     /// <summary>
-    /// Deletes outlines that do not belong to a complete file of a checkpoint. An older release deletes files without their outlines. And if an older copy of the directory
+    /// Deletes outlines that do not belong to a complete file of a checkpoint. An old store may have outlines without their files. And if an older copy of the directory
     /// was restored over a newer one, its last files are written again.
     /// </summary>
     internal void DeleteOldOutlines(CheckpointRange range) => Outlines.DeleteOthers(segment => _files.ContainsKey(segment) && (segment + 1L) << _layout.SegmentBits <= range.End);

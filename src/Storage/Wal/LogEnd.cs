@@ -82,7 +82,7 @@ internal sealed record LogEnd(DiscardedLogEnd? Discarded, StorageException? Loss
             return false;
         }
 
-        // Earlier releases could end a file with the unused part of its last record's sector.
+        // A file of releases up to 0.26.12290459 can end with the unused part of its last record's sector.
         long endAddress = ((long)segment.Number << geometry.SegmentBits) + length;
         if (!scan.HasIncompleteWrite && scan.End.Address < endAddress && length % WalGeometry.SectorBytes == 0)
         {

@@ -16,7 +16,7 @@ internal sealed class WalReplay(WalSegments segments, WalContents contents, Repl
 
     /// <summary>
     /// True if the newest entry is not after the start of the log, so that it has replaced all loaded entries. They are removed only at
-    /// the end: earlier releases loaded them again and could append to them, and such a log must still open with all its entries.
+    /// the end: an old log can have entries that were appended to them, and must still open with all of these.
     /// </summary>
     private bool _areAllReplaced;
 

@@ -103,6 +103,6 @@ internal sealed record MemberMetrics(
         member.Traffic.CpuPercent,
         WalMetrics.Of(member));
 
-    /// <summary>An idle member has no recent sync, and early releases report none. Programs would take a zero for a fast disk.</summary>
+    /// <summary>An idle member has no recent sync. Programs would take a zero for a fast disk.</summary>
     private static LatencyView SyncLatencyOf(StorageView storage) => storage.RecentSyncCount > 0 ? storage.RecentSyncLatency : storage.SyncLatency;
 }

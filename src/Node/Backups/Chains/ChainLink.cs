@@ -12,7 +12,7 @@ namespace WebEtcd.Node.Backups.Chains;
 /// <param name="ShownMarkMs">The mark that <paramref name="Piece"/> has for that revision; 0 if unknown.</param>
 internal sealed record ChainLink(ChainFile Earlier, long EarlierMarkMs, ChainFile Piece, long ShownMarkMs)
 {
-    /// <summary>An unknown mark passes, because earlier releases wrote none for the beginning of a piece.</summary>
+    /// <summary>An unknown mark passes, because pieces from before 0.26.12311955 have none for their beginning.</summary>
     public bool IsWrong => Piece.From.Revision > Earlier.To.Revision
         || Piece.To.Revision < Earlier.To.Revision
         || Differ(EarlierMarkMs, ShownMarkMs);

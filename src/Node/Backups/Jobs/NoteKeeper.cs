@@ -80,7 +80,7 @@ internal sealed class NoteKeeper(PlaceSurveyor surveyor, IBackupMember member, E
         .Select(stored => stored.Note.ClusterId)
         .Distinct();
 
-    /// <summary>The proof for a backup of an earlier release does not last, so the note keeps the result.</summary>
+    /// <summary>The proof for a backup from before the notes does not last, so the note keeps the result.</summary>
     private IEnumerable<string> FindAdopted(Ownership place) => PruningRules.BackupsNamed(place, surveyor.Prefixes)
         .Where(backup => backup.Owner == Owner.Own)
         .Select(backup => backup.File.Name)

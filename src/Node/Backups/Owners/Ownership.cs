@@ -5,7 +5,7 @@ namespace WebEtcd.Node.Backups.Owners;
 /// <summary>Whose a file in a place is. Only files of <see cref="Own"/> are ever deleted or continued.</summary>
 internal enum Owner
 {
-    /// <summary>Nothing proves whose it is: an earlier release or another program has written it, or its note is lost.</summary>
+    /// <summary>Nothing proves whose it is: it is from before the notes, another program has written it, or its note is lost.</summary>
     Unknown,
 
     Own,
@@ -66,7 +66,7 @@ internal sealed class Ownership
             _chains[chain.Id] = content.ChainMarks.TryGetValue(chain.Id, out HistoryMark? mark) ? Judge(chain, mark) : JudgeUnreadable(chain);
         }
 
-        // Earlier releases wrote no notes. A base shows whose such a backup is.
+        // Backups of releases up to 0.26.12270737 have no notes. A base shows whose such a backup is.
         foreach (BackupChain chain in content.Chains)
         {
             foreach (string backup in PlaceContent.BackupsOf(chain).Where(backup => OwnerOf(backup) == Owner.Unknown))

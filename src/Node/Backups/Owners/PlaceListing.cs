@@ -6,7 +6,7 @@ namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>What the listings and notes of a place show. Reading it needs no key.</summary>
 /// <param name="Chains">The newest first.</param>
-/// <param name="Clusters">The clusters that have left notes. Earlier releases leave none.</param>
+/// <param name="Clusters">The clusters that have left notes. Backups of releases up to 0.26.12270737 have none.</param>
 /// <param name="Backups">The names of the full backups.</param>
 internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnlyList<SavedCluster> Clusters, IReadOnlyList<string> Backups)
 {
@@ -94,7 +94,7 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
 }
 
 /// <summary>A cluster that has used a place, from its founding or its restore on.</summary>
-/// <param name="Restored">Null if the cluster was founded empty, or by an earlier release.</param>
+/// <param name="Restored">Null if the cluster was founded empty, or if its data is from before the record of restores.</param>
 internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? Restored)
 {
     public IReadOnlyList<ClusterNote> Notes { get; init; } = [];
@@ -109,7 +109,7 @@ internal sealed record SavedCluster(IReadOnlySet<ulong> Chains, RestoreRecord? R
     /// <summary>Its full backups that still exist with their size, the newest first.</summary>
     public IReadOnlyList<SavedFile> Backups { get; init; } = [];
 
-    /// <summary>The names of all its full backups, also of those that it has taken with an earlier release.</summary>
+    /// <summary>The names of all its full backups, also of those from before the notes.</summary>
     public IReadOnlySet<string> BackupNames { get; init; } = new HashSet<string>();
 
     public static SavedCluster Of(Founding founding, IReadOnlyList<string> existingBackups, IReadOnlyList<string> cutBackups) => new(

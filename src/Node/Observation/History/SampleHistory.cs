@@ -150,7 +150,7 @@ internal sealed class SampleHistory(HistoryStore store)
     }
 }
 
-/// <summary>Earlier releases stored failures and elections only as counters. This derives the numbers of each period from them. Not thread-safe.</summary>
+/// <summary>Old archives have failures and elections only as counters. This derives the numbers of each period from them. Not thread-safe.</summary>
 internal sealed class EarlierCounters
 {
     private readonly Dictionary<ulong, (long AtMs, double[] Worst)> _previous = [];

@@ -3,8 +3,8 @@ using WebEtcd.Shared.Observation;
 namespace WebEtcd.Node.Observation.Peers;
 
 /// <summary>
-/// Takes the details of events from their texts. Releases up to 0.26.12291458 write no details, and drop those of the events that they
-/// store or pass on. The words here are theirs, so they never change.
+/// Takes the details of events from their texts. The archives of releases up to 0.26.12291458 have events without
+/// details. The words here are theirs, so they never change.
 /// </summary>
 internal static class ReleasedEvents
 {
@@ -15,7 +15,7 @@ internal static class ReleasedEvents
         bool EndsWith(string words) => text.EndsWith(words, StringComparison.Ordinal);
         return kind switch
         {
-            // The first release said "votes" and "learns".
+            // Events of 0.1.0 say "votes" and "learns".
             ClusterEventKind.MemberAdded when EndsWith(" is a voter") || EndsWith(" votes") => new() { Step = MemberStep.Voter },
             ClusterEventKind.MemberAdded when EndsWith(" is a learner") || EndsWith(" learns") => new() { Step = MemberStep.Learner },
             ClusterEventKind.JoinStep when otherMemberId != 0 => DetailOfStep(text),

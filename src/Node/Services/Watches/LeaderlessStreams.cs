@@ -23,7 +23,7 @@ internal sealed class LeaderlessStreams(ConsensusState state, WatchSessions watc
 
     /// <summary>
     /// Whether a stalled member sends this watch away. The wait for a lock stays: its end would queue the deletion of its key, which
-    /// costs the client its place, or even the lock if it has repeated the call at a member of an earlier release.
+    /// costs the client its place.
     /// </summary>
     public static bool CanMove(CallContext caller) => caller is { AcceptsLocalState: false, IsInternal: false } or { IsBlockingRead: true };
 
