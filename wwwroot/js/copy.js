@@ -35,7 +35,7 @@
       : copyByCommand(text, button);
     if (isCopied) {
       answer(button, "copied", 1500);
-    } else if (shown) {
+    } else if (shown && (!button.dataset.copy || button.closest(".command"))) {
       getSelection().selectAllChildren(shown);
       answer(button, "press Ctrl+C", 8000);
     } else {

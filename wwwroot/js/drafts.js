@@ -16,13 +16,31 @@
   // The drafts that another member has got. It may save or discard them, so they must not return here.
   let sent = [];
 
+  let lastField = null;
+  document.addEventListener("focusin", ({ target }) => { lastField = target.dataset?.draft ? target : lastField; });
+
+  // The user goes on typing after a move. The node renders the field only after it has taken the draft.
+  function focusWhenShown(name) {
+    const until = performance.now() + 5000;
+    const timer = setInterval(() => {
+      const field = [...document.querySelectorAll("[data-draft]")].find((other) => other.dataset.draft === name);
+      if (field || performance.now() > until) {
+        clearInterval(timer);
+        field?.focus();
+        if (field?.matches("textarea")) {
+          field.setSelectionRange(field.value.length, field.value.length);
+        }
+      }
+    }, 50);
+  }
+
   // The login escapes backslashes.
   const addressOf = (text) => text.replaceAll("\\", "%5C");
   const address = () => addressOf(location.pathname + location.search);
   const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "" });
   // Without a connection, Back or a link can change the address while the form stays. So a changed form does not depend on the address.
   const isLeft = (field) => !done.has(field.dataset.draft) && field.form?.querySelector("form-draft")?.isChanged;
-  const collect = () => [...document.querySelectorAll("[data-draft]")].map((field) => ({ ...draftOf(field), left: isLeft(field) }));
+  const collect = () => [...document.querySelectorAll("[data-draft]")].map((field) => ({ ...draftOf(field), left: isLeft(field), focused: field === lastField }));
   // The user has not typed a quiet draft, so no message mentions it. It is the note about a lost action, or from earlier versions the position of a watch.
   const isTyped = (item) => !item.quiet;
   const lossName = "lost-action";
@@ -72,6 +90,9 @@
       done.delete(name);
       const found = drafts.find((item) => item.name === name);
       drafts = drafts.filter((item) => item !== found);
+      if (from && found?.focused) {
+        focusWhenShown(name);
+      }
       return found ? [found.text, found.note] : null;
     },
 

@@ -329,7 +329,7 @@
       ? ` ${webetcdDrafts.from} called this cluster “${oldName}”, and ${here} does not.`
       : "";
     document.getElementById("moved-text").textContent =
-      `${webetcdDrafts.from} stopped answering. This page now runs on ${here}. The view is the same${webetcdDrafts.hasDrafts ? ", and what you were typing is kept" : ""}.`
+      `${webetcdDrafts.from} stopped answering. This page now runs on ${here}.${webetcdDrafts.hasDrafts ? " What you were typing is kept." : ""}`
       + renamed;
     document.getElementById("moved-close").addEventListener("click", () => { moved.hidden = true; });
     moved.hidden = false;

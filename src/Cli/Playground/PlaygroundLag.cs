@@ -109,7 +109,7 @@ internal sealed class PlaygroundLag(
             {
                 if (time.GetElapsedTime(startedAt) >= CutTimeout)
                 {
-                    return $"the WAL of {other.Name} was not seen to drop entry {Units.Count((long)neededIndex)}";
+                    return $"the WAL of {other.Name} was not seen to drop entry {Units.Ordinal((long)neededIndex)}";
                 }
 
                 await remote.RequestSnapshotAsync(other);

@@ -28,7 +28,7 @@ public sealed class ActionResult
     internal int Serial { get; private set; }
 
     /// <summary>Runs an action, and keeps its result. Returns whether it succeeded.</summary>
-    /// <param name="failure">The title after an error.</param>
+    /// <param name="failure">The title after an error that leaves the outcome open.</param>
     /// <param name="action">Returns the title after success; null if the page shows the effect itself.</param>
     /// <param name="form">The form that shows a failure; null for the page.</param>
     internal async Task<bool> RunAsync(string failure, Func<Task<string?>> action, object? form = null)
@@ -45,7 +45,7 @@ public sealed class ActionResult
         }
         catch (EtcdException error)
         {
-            Fail(failure, ErrorText.Of(error), form);
+            FailWith(error.Error, failure, form);
             return false;
         }
     }
@@ -61,6 +61,14 @@ public sealed class ActionResult
         form);
 
     internal void Fail(string title, string? reason, object? form = null) => Set(title, reason, isFailure: true, form);
+
+    /// <param name="openTitle">The title unless the error is a certain refusal. After a timeout, the action may still take effect.</param>
+    internal void FailWith(EtcdError error, string openTitle, object? form = null)
+    {
+        bool isRefused = error.Code is StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.AlreadyExists or StatusCode.PermissionDenied
+            or StatusCode.ResourceExhausted or StatusCode.FailedPrecondition or StatusCode.OutOfRange or StatusCode.Unauthenticated;
+        Fail(isRefused ? "The request was refused." : openTitle, ErrorText.Of(error), form);
+    }
 
     /// <summary>Refuses the input of a form if it has a problem. Returns whether it has one.</summary>
     internal bool Refuses(string? problem, object form)

@@ -83,6 +83,6 @@ internal sealed class PaletteKeys(IKeyBrowserService browser)
         KeysAddress address = new(folder, [], null, null, null, false);
         return entry.IsFolder
             ? new PaletteItem(PaletteOffers.Keys, name, $"{Units.Count(entry.KeyCount)}{(entry.CountIsLowerBound ? "+" : "")} {(entry.KeyCount == 1 ? "key" : "keys")}", "folder", address.Link)
-            : new PaletteItem(PaletteOffers.Keys, name, $"rev {Units.Count(entry.ModRevision)}", "key", address.Select(entry.Name).Link);
+            : new PaletteItem(PaletteOffers.Keys, name, $"rev {Units.Ordinal(entry.ModRevision)}", "key", address.Select(entry.Name).Link);
     }
 }

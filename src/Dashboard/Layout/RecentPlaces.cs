@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
+using Microsoft.AspNetCore.WebUtilities;
+using WebEtcd.Dashboard.Navigation;
 
 namespace WebEtcd.Dashboard.Layout;
 
@@ -35,7 +37,10 @@ internal sealed class RecentPlaces : IDisposable
     private void Visit(string uri)
     {
         string address = _navigation.ToBaseRelativePath(uri);
-        if (PlaceName.Of(_pages, address) is not { } place)
+
+        // A search for a secret must not come back on the screen.
+        bool isSearch = QueryHelpers.ParseQuery(new Uri(uri).Query).ContainsKey("find") && PageLinks.IsOpen(_navigation, PageLinks.Keys);
+        if (isSearch || PlaceName.Of(_pages, address) is not { } place)
         {
             return;
         }

@@ -24,6 +24,9 @@ internal static class LoginEndpoints
     /// <summary>The field of that form in which a dry run names its bulk operation; empty before the operation has started.</summary>
     public const string RunField = "run";
 
+    /// <summary>In the address of the login after users have changed their own password, which ends their sessions.</summary>
+    public const string NewPasswordField = "changed";
+
     public static void MapLogin(this IEndpointRouteBuilder endpoints)
     {
         endpoints.MapGet(PageLinks.Login, ShowAsync).ExcludeFromDescription();
@@ -34,8 +37,11 @@ internal static class LoginEndpoints
     private static async Task ShowAsync(HttpContext http)
     {
         (string? user, EtcdError? refusal) = await PageSession.CheckAsync(http, PageSession.TokenOf(http));
-        string? reason = refusal == EtcdErrors.AuthOldRevision ? "Your session has ended, because users or roles have changed."
-            : refusal == EtcdErrors.InvalidAuthToken ? "Your session has ended."
+        bool hasNewPassword = refusal is not null && http.Request.Query.ContainsKey(NewPasswordField);
+        string? reason = hasNewPassword ? "Your password is changed. Sign in with the new one."
+            : refusal == EtcdErrors.AuthOldRevision ? "Your session has ended, because users or roles have changed."
+            : refusal == EtcdErrors.InvalidAuthToken ? "Your session has ended, or is valid only on another member."
+            : refusal == EtcdErrors.PermissionDenied ? "Your session has ended, because its user was deleted."
             : null;
         string? returnTo = ReturnAddress.Of(http.Request.Query["to"]);
         if (!string.IsNullOrEmpty(user) && http.Request.Query.ContainsKey(ReturnAddress.NewLoginField))
@@ -74,7 +80,7 @@ internal static class LoginEndpoints
         catch (EtcdException error)
         {
             http.Response.StatusCode = StatusCodes.Status401Unauthorized;
-            await LoginPage.WriteFormAsync(http, returnTo, ErrorText.Of(error.Error));
+            await LoginPage.WriteFormAsync(http, returnTo, ErrorText.Of(error.Error), name: form["name"].ToString());
         }
     }
 

@@ -3,7 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Values;
 using static System.Net.WebUtility;
@@ -17,7 +19,7 @@ internal static class LoginPage
     private const string BrandMark =
         """<svg class="brand__mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true"><path d="M12 2.2 20.5 7.1 V16.9 L12 21.8 3.5 16.9 V7.1 Z" /><circle cx="12" cy="12" r="3.1" /></svg>""";
 
-    public static Task WriteFormAsync(HttpContext http, string? returnTo, string? error = null, string? endReason = null)
+    public static Task WriteFormAsync(HttpContext http, string? returnTo, string? error = null, string? endReason = null, string name = "")
     {
         ClusterView view = http.RequestServices.GetRequiredService<IClusterObserver>().Current;
         string notices = error is null ? "" : $"""<p class="notice notice--error sign-in__notice" role="alert">{HtmlEncode(error)}</p>""";
@@ -35,12 +37,16 @@ internal static class LoginPage
         string returnField = returnTo is null ? "" : $"""<input type="hidden" name="to" value="{HtmlEncode(returnTo)}" />""";
         string node = HtmlEncode(MemberNames.Of(view, view.ServingMemberId));
 
+        (string nameFocus, string passwordFocus) = name.Length == 0 ? (" autofocus", "") : ("", " autofocus");
+
         // sign-in.js says in #moved what happened to the page that was open before.
         string body = $"""
             {notices}<p id="moved" class="notice notice--info sign-in__notice" role="status" data-node="{node}" hidden></p>
             <form class="sign-in__form" method="post" action="{PageLinks.Login}">{returnField}
-            <label class="field"><span>User</span><input class="input" name="name" autocomplete="username" required autofocus /></label>
-            <label class="field"><span>Password</span><input class="input" name="password" type="password" autocomplete="current-password" /></label>
+            <label class="field"><span>User</span>
+            <input class="input" name="name" autocomplete="username" value="{HtmlEncode(name)}" required{nameFocus} /></label>
+            <label class="field"><span>Password</span>
+            <input class="input" name="password" type="password" autocomplete="current-password"{passwordFocus} /></label>
             <button class="button button--primary" type="submit">Sign in</button>
             </form>
             """;
@@ -50,14 +56,15 @@ internal static class LoginPage
     /// <summary>Another site can open this page. So Continue has neither the focus nor an ID, with which a held key could follow it.</summary>
     public static Task WriteSignedInAsync(HttpContext http, string user, string? returnTo)
     {
+        string state = user.Length == 0 ? ErrorText.Of(EtcdErrors.AuthNotEnabled) : $"You are signed in as {user}.";
         string body = $"""
-            <p>You are signed in as {HtmlEncode(user)}.</p>
+            <p>{HtmlEncode(state)}</p>
             <form class="sign-in__form" method="post" action="{PageLinks.Logout}">
             <a class="button button--primary" href="{LinkTo(returnTo)}">Continue</a>
             <button class="button" type="submit">Sign out</button>
             </form>
             """;
-        return WriteAsync(http, "Signed in", "valid", user, body);
+        return WriteAsync(http, user.Length == 0 ? "No sign-in needed" : "Signed in", "valid", user, body);
     }
 
     public static Task WriteSignOutQuestionAsync(HttpContext http, IReadOnlyList<UnfinishedRun> runs, string? returnTo)

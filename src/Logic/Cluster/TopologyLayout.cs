@@ -8,7 +8,7 @@ namespace WebEtcd.Logic.Cluster;
 
 /// <summary>
 /// The drawing of the cluster: members on a circle, and the links between them. Each member keeps its seat, also when the leader changes or another
-/// member leaves. All pages use this layout.
+/// member is replaced. All pages use this layout.
 /// </summary>
 /// <param name="News">Vote requests and answers of the last seconds, oldest first.</param>
 /// <param name="Description">The content of the drawing in words.</param>
@@ -28,14 +28,16 @@ public sealed record TopologyLayout(
     private const double NewcomerWidth = 110;
     private const double NewcomerHeight = 104;
 
+    private static readonly TimeSpan FreeSeatTime = TimeSpan.FromMinutes(2);
+
     /// <summary>Processes that wait to join, in rows below the members. They have no member ID.</summary>
     public IReadOnlyList<TopologyNode> Newcomers { get; init; } = [];
 
     /// <param name="now">The time from which ages are counted; by default the time of the newest report of a member.</param>
     public static TopologyLayout Of(ClusterView view, DateTimeOffset now = default)
     {
-        (double width, double height, (double X, double Y)[] places) = Place([.. view.Members.Select(member => MemberPlaces.Of(view, member.MemberId))]);
-        DateTimeOffset time = now == default ? view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max() : now;
+        (double width, double height, (double X, double Y)[] places) = Place(SeatsOf(view, view.Members.Select(member => member.MemberId)));
+        DateTimeOffset time = now == default ? LastReportOf(view) : now;
         MemberView? leader = view.FindLeader();
         string[] names = [.. view.Members.Select(MemberNames.Of)];
         TopologyNode[] nodes = [.. view.Members.Select((member, i) => At(places[i], NodeOf(view, member, leader, time), names))];
@@ -49,7 +51,7 @@ public sealed record TopologyLayout(
     /// <summary>The drawing of an earlier moment. It has the given members, and nothing else of the present than their seats.</summary>
     public static TopologyLayout OfPast(ClusterView view, IReadOnlyList<TopologyNode> members)
     {
-        (double width, double height, (double X, double Y)[] places) = Place([.. members.Select(member => MemberPlaces.Of(view, member.MemberId))]);
+        (double width, double height, (double X, double Y)[] places) = Place(SeatsOf(view, members.Select(member => member.MemberId)));
         string[] names = [.. members.Select(member => member.Name)];
         TopologyNode[] nodes = [.. members.Select((member, i) => At(places[i], member, names))];
         TopologyLink[] links = [.. nodes.SelectMany((first, i) => nodes.Skip(i + 1).Select(second => new TopologyLink(first, second, "peer", "")))];
@@ -70,6 +72,22 @@ public sealed record TopologyLayout(
         TopologyNode end = link.Ends.MaxBy(node => (node.Y, -node.X))!;
         double part = (SwitchSize + 6) / Math.Max(1, double.Hypot(end.X - x, end.Y - y));
         return (x + ((end.X - x) * part), y + ((end.Y - y) * part));
+    }
+
+    private static DateTimeOffset LastReportOf(ClusterView view) => view.Members.Select(member => member.ObservedAt).DefaultIfEmpty().Max();
+
+    /// <summary>The place of a removed member stays free for a while, so that nothing moves if it is replaced. Then the others close the gap.</summary>
+    private static int[] SeatsOf(ClusterView view, IEnumerable<ulong> members)
+    {
+        int[] places = [.. members.Select(member => MemberPlaces.Of(view, member))];
+        DateTimeOffset now = LastReportOf(view);
+        if (view.RecentEvents.Any(item => item.Kind == ClusterEventKind.MemberRemoved && now - item.At < FreeSeatTime))
+        {
+            return places;
+        }
+
+        int[] taken = [.. places.Union(view.Members.Select(member => MemberPlaces.Of(view, member.MemberId))).Order()];
+        return [.. places.Select(place => Array.IndexOf(taken, place))];
     }
 
     private static TopologyNode At((double X, double Y) place, TopologyNode node, string[] names) =>

@@ -96,6 +96,20 @@ public sealed record Election(
     /// <summary>The start of relative times: the first vote request, or without one, the first event.</summary>
     public DateTimeOffset Zero => Rounds.FirstOrDefault(round => round.StartedAt is not null)?.StartedAt ?? From;
 
+    /// <summary>The time that pages give: when the leader was elected, or without one, <see cref="Zero"/>.</summary>
+    public DateTimeOffset At => After?.From ?? Zero;
+
+    /// <summary>From the winner's last pre-vote to its election, without the earlier rounds that found no quorum; null if unknown.</summary>
+    public TimeSpan? VotingTime
+    {
+        get
+        {
+            VoteRound[] winners = [.. Rounds.Where(round => round.Candidate == After?.Leader && round.Term == After.Term)];
+            VoteRound? first = winners.LastOrDefault(round => round is { IsPreVote: true, Outcome: RoundOutcome.Won }) ?? winners.LastOrDefault();
+            return first?.StartedAt < At ? At - first.StartedAt : null;
+        }
+    }
+
     /// <summary>When the first candidate last received a message from the leader; null when no election timeout started the election.</summary>
     public DateTimeOffset? LastLeaderMessageAt =>
         Rounds.FirstOrDefault(round => round.Start is { Reason: ClusterEventReason.ElectionTimeout, OtherMemberId: not 0 })?.Start is { } first

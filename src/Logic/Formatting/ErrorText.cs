@@ -36,6 +36,8 @@ internal static class ErrorText
         [EtcdErrors.ContextDeadlineExceeded] = "The cluster did not answer in time. A change may still take effect: look at the result before you try again.",
         [EtcdErrors.Unhealthy] = "Too few members are connected. The Overview shows which are down.",
         [EtcdErrors.RequestTooLarge] = "This is larger than the cluster accepts in one request (--max-request-bytes). Write less at once.",
+        [EtcdErrors.MemberBadUrls] = "A peer URL needs http or https, a host and a port, and no path, such as http://10.0.0.4:2380.",
+        [EtcdErrors.PeerUrlExists] = "Another member has this peer URL. Choose another one, or remove that member first.",
         [EtcdErrors.LeaseNotFound] = "There is no such lease. It may have expired.",
         [EtcdErrors.LeaseTtlTooLarge] = "This time to live is too long. Choose a shorter one.",
         [EtcdErrors.Corrupt] = "The members have different data, so nothing can be written. The Overview says what to do.",

@@ -14,11 +14,11 @@ internal static class KeyText
 {
     /// <summary>Only an address can lead back from the text of a long key. For a field or a script, pass the key as an array.</summary>
     public static string Format(ReadOnlySpan<byte> key) =>
-        key.Length <= LongKeys.MaxWholeBytes ? Whole(key) : Around(key, LongKeys.MarkOf(key[LongKeys.MiddleOf(key)]));
+        !LongKeys.IsLong(key) ? Whole(key) : Around(key, LongKeys.MarkOf(key[LongKeys.MiddleOf(key)]));
 
     /// <summary>The text of a long key can be parsed as long as the caller keeps this array.</summary>
     public static string Format(byte[]? key) =>
-        key is not { Length: > LongKeys.MaxWholeBytes } ? Whole(key) : Around(key, LongKeys.Remember(key));
+        key is null || !LongKeys.IsLong(key) ? Whole(key) : Around(key, LongKeys.Remember(key));
 
     /// <summary>For keys of the index, which lists share with it. A long one is hashed once, not for each row and render.</summary>
     public static string FormatShared(ReadOnlyMemory<byte> key) =>

@@ -12,8 +12,11 @@ namespace WebEtcd.Logic.Formatting;
 /// </summary>
 internal static partial class LongKeys
 {
-    /// <summary>Keys up to this length have no mark.</summary>
+    /// <summary>Keys have no mark if they take at most this length in an address.</summary>
     public const int MaxWholeBytes = 4096;
+
+    /// <summary>A byte that is not text becomes %5CxNN.</summary>
+    private const int MaxCharactersPerByte = 6;
 
     private const int StartBytes = 256;
     private const int EndBytes = 128;
@@ -22,6 +25,11 @@ internal static partial class LongKeys
 
     /// <summary>The marks of the keys that were shown. An entry lives as long as its key is in use.</summary>
     private static readonly ConditionalWeakTable<byte[], Cut> Shown = [];
+
+    /// <summary>Whether the text of a key has a mark. Servers and proxies limit an address, in which a byte can take several characters.</summary>
+    public static bool IsLong(ReadOnlySpan<byte> key) => key.Length > MaxWholeBytes
+        || (key.Length > MaxWholeBytes / MaxCharactersPerByte
+            && Uri.EscapeDataString(KeyText.Whole(key)).Length - (2 * key.Count((byte)'/')) > MaxWholeBytes);
 
     /// <summary>The bytes of a long key that its mark stands for. Neither end splits a character.</summary>
     public static Range MiddleOf(ReadOnlySpan<byte> key) => StartOfCharacter(key, StartBytes)..StartOfCharacter(key, key.Length - EndBytes);

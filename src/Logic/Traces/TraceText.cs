@@ -45,7 +45,7 @@ internal sealed class TraceText(RequestTrace trace, List<TraceMoment> timeline, 
         bool isLast = moment == step.Moments[^1];
         bool hasLeader = moment.Event.Peer != 0;
         bool leads = moment.Event.Peer == moment.Member;
-        string index = Units.Count(moment.Event.Index);
+        string index = Units.Ordinal(moment.Event.Index);
         string entry = isFirst ? $"entry {index}" : "it";
         return moment.Kind switch
         {
@@ -66,7 +66,7 @@ internal sealed class TraceText(RequestTrace trace, List<TraceMoment> timeline, 
             CommitReceived => isLast ? $"receives the commit index from {peers}" : null,
             CommitLearned => "learns of the commit",
             Applied when moment.Event.Number == 0 => "applies the entry, which refuses the put",
-            Applied => $"applies the put as MVCC revision {Units.Count(moment.Event.Number)}",
+            Applied => $"applies the put as MVCC revision {Units.Ordinal(moment.Event.Number)}",
             Replaced => $"replaces entry {index} with the leader's log or snapshot",
             ReadTaken when !hasLeader => "knows no leader to ask for the read index",
             ReadTaken => isLast ? "passes the request for the read index to Raft" : null,
@@ -84,7 +84,7 @@ internal sealed class TraceText(RequestTrace trace, List<TraceMoment> timeline, 
             Served when trace.Error is not null => "ends the request with an error",
             Served => trace.Request == TracedRequest.Put ? "answers the put" : "reads the key from its own store",
             Answered when trace.Error is { } error => $"gets the error: {ErrorText.CauseOf(error).TrimEnd('.')}",
-            Answered => $"gets the response, at revision {Units.Count(trace.Revision)}",
+            Answered => $"gets the response, at revision {Units.Ordinal(trace.Revision)}",
             Notified => "gets the watch event",
             _ => "does a step that this release does not know",
         };

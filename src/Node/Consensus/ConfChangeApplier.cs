@@ -65,6 +65,6 @@ internal sealed class ConfChangeApplier(
         ConfChangeType.AddNode => ("is a voter", new EventDetail { Step = MemberStep.Voter }),
         ConfChangeType.AddLearnerNode => ("is a learner", new EventDetail { Step = MemberStep.Learner }),
         ConfChangeType.RemoveNode => ("is removed", null),
-        _ => ("has changed", null),
+        _ => ("has new peer URLs", null),
     };
 }

@@ -75,7 +75,12 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         using var observed = new ObservedFile(file, readBytes => progress.Report(readBytes / ((hasHash ? 2.0 : 1.0) * file.Length)), cancellation);
         RestoreResult result = await RestoreDirectory.FillAsync(
             RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(found.Name, observed, request, target, cancellation));
-        return Describe(found.Address, file.Length, tables) with { IsHashVerified = hasHash, AsOf = TimeOf(result) };
+        return Describe(found.Address, file.Length, tables) with
+        {
+            IsHashVerified = hasHash,
+            AsOf = TimeOf(result),
+            IsAsOfLastWrite = BackupName.FindTime(found.Name) is null,
+        };
 
         RestoredState Prepare(RestoredState state, long _)
         {

@@ -53,6 +53,7 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
             return new SourceState(range.Header.ClusterId, status.Version, range.Header.Revision, status.Errors.Any(IsFence))
             {
                 IsCopy = isCopy,
+                HasAlarm = status.Errors.Any(static error => error.Contains("alarm:", StringComparison.Ordinal)),
                 CommitIndex = Math.Max(status.RaftIndex, status.RaftAppliedIndex),
                 AppliedIndex = status.RaftAppliedIndex,
                 DatabaseBytes = status.DbSizeInUse,
@@ -86,6 +87,13 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         }
 
         return readable;
+    }
+
+    public async Task<bool> HasKeyAfterAsync(long revision, CancellationToken cancellation)
+    {
+        // The count ignores the filter.
+        RangeRequest newer = new() { Key = AllKeys, RangeEnd = AllKeys, KeysOnly = true, Limit = 1, MinModRevision = revision + 1 };
+        return (await connection.CallAsync(SourceMethods.Range, newer, cancellation)).Kvs.Count > 0;
     }
 
     public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation)

@@ -34,6 +34,17 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                     "Point those clients to this cluster. To make the old cluster reject their writes, run `webetcd take-over --fence`.");
             }
 
+            if (status.PutAfterRevision is > 0 and long takenOver)
+            {
+                yield return new Finding(
+                    FindingLevel.Warning,
+                    FindingCodes.SourceHasLateKeys,
+                    "The old cluster has writes that this one lacks",
+                    FormattableString.Invariant($"Keys were put on {status.Source} after revision {takenOver}, at which this cluster took over."),
+                    FormattableString.Invariant($"Keep the old cluster's data. Run `etcdctl watch --prefix '' --rev={takenOver + 1}` against it ")
+                        + "to list those writes, and repeat the needed ones here. This warning stays until the --follow flags are removed.");
+            }
+
             yield break;
         }
 

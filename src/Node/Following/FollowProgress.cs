@@ -24,6 +24,14 @@ internal sealed record FollowProgress(
 
     public string? Problem => CopyProblem ?? CheckProblem;
 
+    public SourceWrites SourceWrites { get; init; }
+
+    /// <summary>The revision of the last takeover after which a key was put on the source; 0 for none.</summary>
+    public long PutAfterRevision { get; init; }
+
+    /// <summary>Takes over the leader's knowledge. A leader that has just started may be unable to find the source's late keys again.</summary>
+    public FollowProgress Adopt(FollowProgress leaders) => leaders with { PutAfterRevision = Math.Max(PutAfterRevision, leaders.PutAfterRevision) };
+
     /// <summary>Times are sent as ages, because the clocks of members differ.</summary>
     public FollowProgressMessage ToMessage(DateTimeOffset now, TimeSpan uptime)
     {
@@ -34,6 +42,8 @@ internal sealed record FollowProgress(
             CopyProblem = CopyProblem ?? "",
             CheckProblem = CheckProblem ?? "",
             TakeOverId = TakeOverId,
+            SourceWrites = (int)SourceWrites,
+            PutAfterRevision = PutAfterRevision,
             Steps = { Steps.Select(static step => new TakeOverStepMessage { Name = step.Name, State = (int)step.State, Detail = step.Detail }) },
         };
         if (SourceSeenAt is { } seenAt)
@@ -63,7 +73,11 @@ internal sealed record FollowProgress(
         TextOrNull(message.CopyProblem),
         TextOrNull(message.CheckProblem),
         message.TakeOverId,
-        [.. message.Steps.Select(static step => new TakeOverStep(step.Name, (TakeOverStepState)step.State, step.Detail))]);
+        [.. message.Steps.Select(static step => new TakeOverStep(step.Name, (TakeOverStepState)step.State, step.Detail))])
+    {
+        SourceWrites = (SourceWrites)message.SourceWrites,
+        PutAfterRevision = message.PutAfterRevision,
+    };
 
     private static long AgeMs(DateTimeOffset at, DateTimeOffset now) => Math.Max(0, (long)(now - at).TotalMilliseconds);
 

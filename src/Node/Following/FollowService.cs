@@ -43,6 +43,7 @@ internal sealed class FollowService(
                 : null;
             TimeSpan? sourceAge = cluster.Uptime - known.SourceSeenAt;
             bool isSeparate = cluster.CurrentPhase == Phase.Independent || stop is not null;
+            long takenOver = cluster.Follow is { Phase: Phase.Independent } follow ? follow.TakenOverRevision : 0;
             return new FollowStatus(
                 PhaseOf(cluster.CurrentPhase),
                 cluster.Follow?.Source ?? source.Name,
@@ -50,7 +51,7 @@ internal sealed class FollowService(
                 isSeparate ? known.SourceRevision : Math.Max(known.SourceRevision, cluster.Revision),
                 cluster.Time.GetUtcNow() - sourceAge,
                 known.CopiedShare,
-                sourceAge < MaxSampleAge ? known.SourceWritesPerSecond : 0,
+                sourceAge < MaxSampleAge && known.SourceRevision > takenOver ? known.SourceWritesPerSecond : 0,
                 known.LastComparison,
                 cluster.CurrentPhase == Phase.Independent ? null : stop ?? known.Problem)
             {
@@ -58,6 +59,9 @@ internal sealed class FollowService(
                 ForwardsWrites = flags.ForwardsWrites,
                 IsReadOnly = flags.IsReadOnly,
                 HasOtherHistory = stop is not null,
+                IsSourceAnswering = sourceAge < MaxSampleAge,
+                SourceWrites = known.SourceWrites,
+                PutAfterRevision = known.PutAfterRevision == takenOver ? takenOver : 0,
             };
         }
     }
@@ -217,7 +221,7 @@ internal sealed class FollowService(
         {
             FollowProgress known = await leader.AskAsync(
                 PeerMethod.FollowProgress, new FollowProgressMessage(), Read, timeoutOrCaller.Token);
-            progress.Update(_ => known);
+            progress.Update(own => own.Adopt(known));
         }
         catch (Exception error) when (error is EtcdException
             || (error is OperationCanceledException && !cancellation.IsCancellationRequested))

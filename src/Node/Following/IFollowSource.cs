@@ -23,6 +23,9 @@ internal interface IFollowSource : IAsyncDisposable
     /// <summary>Returns the revision of the source's last compaction, or <paramref name="known"/> if there is no later one. Needs no scan.</summary>
     Task<long> FindCompactedRevisionAsync(long known, CancellationToken cancellation);
 
+    /// <summary>Whether a key exists that was put after this revision. etcd reads all keys for the answer.</summary>
+    Task<bool> HasKeyAfterAsync(long revision, CancellationToken cancellation);
+
     /// <summary>Whether the source's limit of a request is above this one. False if it does not answer. Changes nothing.</summary>
     Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation);
 
@@ -72,6 +75,9 @@ internal sealed record SourceState(ulong ClusterId, string Version, long Revisio
 {
     /// <summary>Whether the source itself copies another cluster, and so accepts no writes of its own.</summary>
     public bool IsCopy { get; init; }
+
+    /// <summary>Whether any alarm is active. Each makes the source refuse writes.</summary>
+    public bool HasAlarm { get; init; }
 
     /// <summary>The last committed entry of the source's Raft log, read after the revision; 0 if unknown.</summary>
     public ulong CommitIndex { get; init; }

@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 
 namespace WebEtcd.Node.Following;
@@ -11,6 +12,7 @@ internal sealed class SourceMonitor(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Queue<(TimeSpan At, long Revision)> _samples = new();
+    private readonly LateKeyCheck _lateKeys = new(source, progress);
     private bool _isIndependent;
 
     /// <exception cref="FollowSourceException">The source does not answer.</exception>
@@ -40,6 +42,7 @@ internal sealed class SourceMonitor(
         SourceState state = await source.ReadStateAsync(cancellation);
         RecordSample(state);
         await fence.MaintainAsync(state, cancellation);
+        await _lateKeys.RunAsync(cluster.Follow, state, cancellation);
         if (cluster.Follow is { Phase: Phase.Following, OtherHistory.Length: > 0 })
         {
             await users.ReopenAsync(cancellation);
@@ -79,6 +82,10 @@ internal sealed class SourceMonitor(
         (TimeSpan firstAt, long firstRevision) = _samples.Peek();
         double seconds = (now - firstAt).TotalSeconds;
         double writesPerSecond = seconds > 0 ? Math.Max(0, revision - firstRevision) / seconds : 0;
-        progress.Update(last => last with { SourceRevision = revision, SourceSeenAt = now, SourceWritesPerSecond = writesPerSecond });
+        SourceWrites writes = state.IsFenced ? SourceWrites.Fenced
+            : state.HasAlarm ? SourceWrites.Alarm
+            : state.IsCopy ? SourceWrites.Unknown
+            : SourceWrites.Accepted;
+        progress.Update(last => last with { SourceRevision = revision, SourceSeenAt = now, SourceWritesPerSecond = writesPerSecond, SourceWrites = writes });
     }
 }

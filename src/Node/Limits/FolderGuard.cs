@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
+using WebEtcd.Node.Fairness;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
@@ -59,6 +60,21 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
     /// <inheritdoc cref="RunLimits.RatesOf"/>
     public IReadOnlyList<LimitRow> RatesOf(byte[] key) => HasLimits ? [.. EnforcedAround(key).Select(static folder => folder.Limit)] : [];
 
+    /// <inheritdoc cref="RunLimits.SizesOf"/>
+    public IReadOnlyList<(LimitRow Limit, long LiveBytes)> SizesOf(byte[] key)
+    {
+        List<(LimitRow, long)> sizes = [];
+        foreach (FolderUsage folder in machine.Limits.Folders.Around(key))
+        {
+            if (folder.Limit is { MaxBytes: > 0, ReportsOnly: false })
+            {
+                sizes.Add((folder.Limit, folder.LiveBytes));
+            }
+        }
+
+        return sizes;
+    }
+
     /// <inheritdoc cref="IRunLog.AdmitStep"/>
     public TimeSpan AdmitStep(IEnumerable<byte[]> puts, bool isOverdue)
     {
@@ -81,7 +97,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
 
     /// <summary>Reserves the puts and waits until the rates allow them. Unless this throws, call <see cref="Release"/> after the write.</summary>
     /// <exception cref="EtcdException">Too many requests: the wait would be too long.</exception>
-    public async ValueTask WaitAsync(List<FolderPuts> folders, long requestBytes, CancellationToken cancellation)
+    public async ValueTask WaitAsync(List<FolderPuts> folders, long requestBytes, WriteClient client, CancellationToken cancellation)
     {
         int reservedCount = 0;
         try
@@ -91,7 +107,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
             for (; reservedCount < folders.Count; reservedCount++)
             {
                 (FolderRate rate, int count) = folders[reservedCount];
-                TimeSpan wait = HasRate(rate) ? rate.Reserve(count) ?? throw TooFast(rate) : TimeSpan.Zero;
+                TimeSpan wait = HasRate(rate) ? rate.Reserve(count, client) ?? throw TooFast(rate) : TimeSpan.Zero;
                 if (wait > delay)
                 {
                     delay = wait;
@@ -101,7 +117,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
 
             if (slowest is not null)
             {
-                await DelayAsync(slowest, delay, requestBytes + DelayOverheadBytes, cancellation);
+                await DelayAsync(slowest, delay, requestBytes + DelayOverheadBytes, client, cancellation);
             }
         }
         catch
@@ -128,7 +144,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
     /// </summary>
     /// <param name="admittedBytes">Bytes of this member's writes that are not applied yet, this one included.</param>
     /// <exception cref="EtcdException">The history of a folder is too large.</exception>
-    public void CheckHistory(List<FolderPuts> folders, long admittedBytes)
+    public void CheckHistory(List<FolderPuts> folders, long admittedBytes, WriteClient client)
     {
         if (machine.QuotaBytes == 0 || machine.QuotaUsedBytes + admittedBytes < machine.QuotaBytes * NearlyFullShare)
         {
@@ -140,7 +156,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
             LimitRow limit = rate.Folder.Limit;
             if (limit.MaxBytes > 0 && HistoryBytesOf(rate.Folder) > limit.MaxBytes)
             {
-                rate.CountRefused();
+                rate.CountRefused(client);
                 if (!limit.ReportsOnly)
                 {
                     throw new EtcdException(LimitErrors.FullOfHistory(limit));
@@ -164,7 +180,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
         }
     }
 
-    private async ValueTask DelayAsync(FolderRate rate, TimeSpan delay, long bytes, CancellationToken cancellation)
+    private async ValueTask DelayAsync(FolderRate rate, TimeSpan delay, long bytes, WriteClient client, CancellationToken cancellation)
     {
         long delayedBytes = Interlocked.Add(ref _delayedBytes, bytes);
         memory.Take(bytes);
@@ -172,7 +188,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
         {
             if (delayedBytes > memory.LimitBytes / 2 && delayedBytes > bytes)
             {
-                rate.CountRefused();
+                rate.CountRefused(client);
                 memory.CountRefused();
                 throw TooFast(rate);
             }
@@ -285,6 +301,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
             RequestsBeyondBytes = folder.RequestsBeyondBytes,
             DelayedRequests = rate.DelayedRequests,
             RefusedRequests = rate.RefusedRequests,
+            LastRefusedClient = rate.LastRefusedClient,
         };
     }
 

@@ -1,3 +1,6 @@
+using WebEtcd.Logic.Values;
+using WebEtcd.Node.Fairness;
+using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Limits;
@@ -30,12 +33,26 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
     private (long At, int Puts) _lastStep;
     private long _delayed;
     private long _refused;
+    private WriteClient _lastRefused;
 
     public FolderUsage Folder => folder;
 
     public long DelayedRequests => Volatile.Read(ref _delayed);
 
     public long RefusedRequests => Volatile.Read(ref _refused);
+
+    /// <inheritdoc cref="LimitStatus.LastRefusedClient"/>
+    public string LastRefusedClient
+    {
+        get
+        {
+            lock (_gate)
+            {
+                string?[] parts = [_lastRefused.User, _lastRefused.Program, _lastRefused.Address];
+                return string.Join(", ", parts.Where(part => part is { Length: > 0 }).Select(part => CutText.Of(part!, CallOrigin.MaxClientLength)));
+            }
+        }
+    }
 
     /// <summary>Applied puts a second since the sample before the last one.</summary>
     public double WritesPerSecond
@@ -61,7 +78,7 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
     }
 
     /// <summary>Reserves puts, and returns how long their request must wait; null if that is too long, and nothing was reserved.</summary>
-    public TimeSpan? Reserve(int puts)
+    public TimeSpan? Reserve(int puts, WriteClient client = default)
     {
         lock (_gate)
         {
@@ -72,7 +89,7 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
             bool isTooLong = seconds > MaxDelay.TotalSeconds;
             if (isTooLong)
             {
-                CountRefused();
+                CountRefused(client);
             }
             else if (seconds > 0)
             {
@@ -125,7 +142,14 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
         }
     }
 
-    public void CountRefused() => Interlocked.Increment(ref _refused);
+    public void CountRefused(WriteClient client)
+    {
+        lock (_gate)
+        {
+            _lastRefused = client;
+            Interlocked.Increment(ref _refused);
+        }
+    }
 
     /// <summary>The bucket holds the writes of one second.</summary>
     private void Refill()

@@ -70,6 +70,6 @@ internal sealed class TrafficMeter
 
     public LatencyRecorder WriteTxns { get; } = new();
 
-    /// <summary>Puts, deletes and transactions that write.</summary>
+    /// <summary>Puts, deletes and transactions that write, without the delays of folder limits. Health checks use it.</summary>
     public LatencyRecorder Writes { get; } = new();
 }

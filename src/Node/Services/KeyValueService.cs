@@ -87,7 +87,7 @@ internal sealed class KeyValueService(
         quota.Check(entry);
         PutResponse response = await proposer.ProposeAsync<PutResponse>(entry, context);
         headers.Fill(response.Header);
-        traffic.Writes.Record(start, traffic.Puts.Record(start));
+        traffic.Writes.Record(start + entry.LimitDelayTicks, traffic.Puts.Record(start));
         return response;
     }
 
@@ -128,7 +128,7 @@ internal sealed class KeyValueService(
             quota.Check(entry);
             await PreviousValues.CheckAsync(request, context);
             response = await proposer.ProposeAsync<TxnResponse>(entry, context);
-            traffic.Writes.Record(start);
+            traffic.Writes.Record(start + entry.LimitDelayTicks);
         }
 
         headers.Fill(response.Header);

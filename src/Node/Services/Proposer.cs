@@ -229,9 +229,10 @@ internal sealed class Proposer(
         long queuedSince = 0;
         if (limitedPuts is not null)
         {
-            ValueTask delay = limits!.WaitAsync(limitedPuts, bytes, context.Cancellation);
+            ValueTask delay = limits!.WaitAsync(limitedPuts, bytes, ClientOf(request, context), context.Cancellation);
             delayedSince = delay.IsCompleted ? 0 : Stopwatch.GetTimestamp();
             await delay;
+            request.LimitDelayTicks += delayedSince > 0 ? Stopwatch.GetTimestamp() - delayedSince : 0;
         }
 
         WriteTicket? ticket = null;
@@ -250,7 +251,7 @@ internal sealed class Proposer(
 
             if (limitedPuts is not null)
             {
-                limits!.CheckHistory(limitedPuts, admission?.AdmittedBytes ?? 0);
+                limits!.CheckHistory(limitedPuts, admission?.AdmittedBytes ?? 0, ClientOf(request, context));
             }
 
             Proposal proposal = tracker.Register(request, context.Cancellation, isForLeaderOnly);
@@ -293,10 +294,12 @@ internal sealed class Proposer(
         request is not { RunStep: not null, Txn.Success.Count: 0 }
         and ({ Put: not null } or { Txn: not null } or { DeleteRange: not null } or { LeaseGrant: not null });
 
+    private static WriteClient ClientOf(InternalRaftRequest request, CallContext context) => new(
+        request.Header?.Username ?? context.Origin?.User ?? "", context.Origin?.Address ?? "", RunMark.ProgramOf(context.Origin?.Client ?? ""));
+
     private async ValueTask<WriteTicket> WaitForTurnAsync(InternalRaftRequest request, long bytes, CallContext context)
     {
-        CallOrigin? origin = context.Origin;
-        var client = new WriteClient(request.Header?.Username ?? origin?.User ?? "", origin?.Address ?? "", RunMark.ProgramOf(origin?.Client ?? ""));
+        WriteClient client = ClientOf(request, context);
         try
         {
             return await admission!.WaitAsync(client, context.Peer, bytes, context.IsRequestCounted, context.Cancellation);

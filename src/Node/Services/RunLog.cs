@@ -5,6 +5,7 @@ using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Services;
 
@@ -25,6 +26,8 @@ internal sealed class RunLog(
     public RunLimits Limits => (isForwarding() ? RunLimits.OtherCluster : limits) with
     {
         RatesOf = folders.RatesOf,
+        SizesOf = folders.SizesOf,
+        KeyOverheadBytes = FolderUsage.KeyOverheadBytes,
         ValueBytesOf = key => machine.Browser.ValueBytesOf(key),
     };
 

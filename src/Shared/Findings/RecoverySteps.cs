@@ -1,4 +1,5 @@
 using System.Globalization;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
@@ -243,6 +244,21 @@ public static partial class RecoverySteps
                 + "If a member uses a configuration file, set them in that file";
             yield return new(StepKind.Start, NamesOf([.. added.Others, member]), text);
         }
+    }
+
+    /// <summary>The steps that remain for a member that was added and has never started, with NAME for its name; none for other members.</summary>
+    public static IEnumerable<RecoveryStep> OfUnstarted(ClusterView view, MemberView member, IReadOnlyList<string> etcdctl)
+    {
+        // A member of the first start has its name from --initial-cluster, and one that joins automatically brings it.
+        if (member is not { Name.Length: 0, NeverSeen: true })
+        {
+            return [];
+        }
+
+        KnownMember[] others =
+            [.. view.Members.Where(other => other != member).Select(other => new KnownMember(other.MemberId, other.NameOrId(), other.PeerUrls))];
+        Addition added = new(others, !member.IsLearner, view.Members.Any(other => other.ClusterSize > 0));
+        return AfterAdd(new KnownMember(member.MemberId, "NAME", member.PeerUrls), etcdctl, added);
     }
 
     /// <summary>Replaces a member without --join. The removal comes first, because it may need the member's own vote.</summary>

@@ -74,6 +74,9 @@ public sealed record OpenWatch(
     /// <summary>The user; empty while authentication is off, or if the token is no longer valid.</summary>
     public string User { get; init; } = "";
 
+    /// <summary>The name that the client has sent for itself; empty for none.</summary>
+    public string Program { get; init; } = "";
+
     /// <summary>Time at which the stream was opened.</summary>
     public DateTimeOffset StreamOpenedAt { get; init; }
 

@@ -18,6 +18,9 @@ public sealed record OpenedBackup(string Name, long Bytes) : ConsoleSubject(Name
     /// <summary>When the cluster had this state; null if the backup does not show that.</summary>
     public DateTimeOffset? AsOf { get; init; }
 
+    /// <summary>The file's name has no time, so <see cref="AsOf"/> is that of its last write. The backup may be much later.</summary>
+    public bool IsAsOfLastWrite { get; init; }
+
     /// <summary>Empty if the backup has none.</summary>
     public string ClusterVersion { get; init; } = "";
 

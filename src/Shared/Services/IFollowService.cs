@@ -30,6 +30,17 @@ public enum FollowPhase
     Independent,
 }
 
+/// <summary>What the source does with the writes of its clients. Members send each other the numbers.</summary>
+public enum SourceWrites
+{
+    Unknown = 0,
+    Accepted = 1,
+    Fenced = 2,
+
+    /// <summary>Refused because of an alarm other than the fence, such as NOSPACE.</summary>
+    Alarm = 3,
+}
+
 /// <param name="Source">Endpoints of the source, without credentials.</param>
 /// <param name="Revision">Last revision that this cluster has copied.</param>
 /// <param name="SourceRevision">Last known revision of the source; 0 while it is unknown.</param>
@@ -62,6 +73,15 @@ public sealed record FollowStatus(
 
     /// <summary>Whether copying has stopped, because the source was restored or replaced. <see cref="Problem"/> says how that was found.</summary>
     public bool HasOtherHistory { get; init; }
+
+    /// <summary>Whether the source has answered within the last seconds. Otherwise its revision is old, and its writes are not known.</summary>
+    public bool IsSourceAnswering { get; init; }
+
+    /// <summary>By the source's last answer.</summary>
+    public SourceWrites SourceWrites { get; init; }
+
+    /// <summary>The revision of the takeover, if a key was put on the source after it; otherwise 0.</summary>
+    public long PutAfterRevision { get; init; }
 
     /// <summary>Revisions that the source has and this cluster does not have yet.</summary>
     public long Lag => Math.Max(0, SourceRevision - Revision);

@@ -60,6 +60,9 @@ public sealed record LimitStatus(FolderLimit Limit, long LiveBytes, double Write
     /// <summary>Requests to this member that were refused for their rate or the folder's history, or would have been.</summary>
     public long RefusedRequests { get; init; }
 
+    /// <summary>User, program and address of the last of the <see cref="RefusedRequests"/>, as far as known. Only root may see it.</summary>
+    public string LastRefusedClient { get; init; } = "";
+
     /// <summary>The used share of the bytes; 0 without such a limit.</summary>
     public double BytesShare => Limit.MaxBytes > 0 ? (double)LiveBytes / Limit.MaxBytes : 0;
 

@@ -37,6 +37,12 @@ public sealed record RunLimits(long RequestBytes, int RequestKeys)
     /// <summary>Returns the folders around a key whose writes a second are limited, and not only reported.</summary>
     public Func<byte[], IReadOnlyList<LimitRow>> RatesOf { get; init; } = static _ => [];
 
+    /// <summary>Returns the folders around a key whose size is limited, and not only reported, with the bytes that they have.</summary>
+    public Func<byte[], IReadOnlyList<(LimitRow Limit, long LiveBytes)>> SizesOf { get; init; } = static _ => [];
+
+    /// <summary>What a key adds to the size of a folder beyond its name and its value.</summary>
+    public int KeyOverheadBytes { get; init; }
+
     /// <summary>Returns the size of a key's current value, which watchers get as the previous one.</summary>
     public Func<byte[], int> ValueBytesOf { get; init; } = static _ => 0;
 }

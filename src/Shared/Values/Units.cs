@@ -17,6 +17,12 @@ public static class Units
 
     public static string Count(ulong value) => value.ToString("#,0", Grouped);
 
+    /// <summary>Formats a revision, a version, a log index or a term. It has no groups, so that it can be pasted into a field or a command.</summary>
+    public static string Ordinal(long value) => value.ToString(Invariant);
+
+    /// <inheritdoc cref="Ordinal(long)"/>
+    public static string Ordinal(ulong value) => value.ToString(Invariant);
+
     /// <summary>Formats a size with two or three digits: <c>17 B</c>, <c>1.5 MiB</c>, <c>340 MiB</c>.</summary>
     public static string Bytes(long bytes)
     {

@@ -5,6 +5,9 @@ namespace WebEtcd.StateMachine.Mvcc;
 /// <summary>A folder with a limit, and what it uses. Written on the apply thread, read on any thread.</summary>
 public sealed class FolderUsage
 {
+    /// <summary>What each key counts beyond its name and its value.</summary>
+    public const int KeyOverheadBytes = WriteTransaction.RecordOverheadBytes;
+
     private long _liveBytes;
     private long _addedHistoryBytes;
     private long _puts;

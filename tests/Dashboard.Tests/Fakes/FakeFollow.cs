@@ -8,7 +8,11 @@ internal sealed class FakeFollow : IFollowService
     public static readonly TakeOverStep[] Plan =
         [new("Fence the source", TakeOverStepState.Planned, ""), new("Compare the histories", TakeOverStepState.Done, "equal up to revision 90"), new("Accept writes", TakeOverStepState.Planned, "")];
 
-    public FollowStatus Current { get; set; } = new(FollowPhase.Following, "http://etcd-1:2379,http://etcd-2:2379", 90, 97, Views.Start, null, 12, null, null);
+    public FollowStatus Current { get; set; } = new(FollowPhase.Following, "http://etcd-1:2379,http://etcd-2:2379", 90, 97, Views.Start, null, 12, null, null)
+    {
+        IsSourceAnswering = true,
+        SourceWrites = SourceWrites.Accepted,
+    };
 
     public List<TakeOverOptions> Takeovers { get; } = [];
 
@@ -30,7 +34,13 @@ internal sealed class FakeFollow : IFollowService
 
         if (!options.IsDryRun)
         {
-            Current = Current with { Phase = FollowPhase.Independent, SourceWritesPerSecond = 0, Steps = [.. Plan.Select(static step => step with { State = TakeOverStepState.Done })] };
+            Current = Current with
+            {
+                Phase = FollowPhase.Independent,
+                SourceWritesPerSecond = 0,
+                SourceWrites = options.FencesSource ? SourceWrites.Fenced : SourceWrites.Accepted,
+                Steps = [.. Plan.Select(static step => step with { State = TakeOverStepState.Done })],
+            };
         }
     }
 

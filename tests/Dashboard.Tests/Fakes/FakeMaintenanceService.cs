@@ -9,6 +9,8 @@ namespace WebEtcd.Dashboard.Tests.Fakes;
 /// <summary>Moves the leader in the view of the observer. Pages do not call the methods that throw <see cref="NotSupportedException"/>.</summary>
 internal sealed class FakeMaintenanceService(FakeObserver observer) : IMaintenanceService
 {
+    private long _sizeBytes = 8 << 20;
+
     /// <summary>When set, all calls throw it.</summary>
     public EtcdError? Failure { get; set; }
 
@@ -32,7 +34,7 @@ internal sealed class FakeMaintenanceService(FakeObserver observer) : IMaintenan
         return ValueTask.FromResult(new MoveLeaderResponse());
     }
 
-    public ValueTask<StatusResponse> StatusAsync(StatusRequest request, CallContext context) => throw new NotSupportedException();
+    public ValueTask<StatusResponse> StatusAsync(StatusRequest request, CallContext context) => new(new StatusResponse { DbSize = _sizeBytes });
 
     /// <summary>Lists the alarms of the view, or ends one.</summary>
     public ValueTask<AlarmResponse> AlarmAsync(AlarmRequest request, CallContext context)
@@ -47,8 +49,11 @@ internal sealed class FakeMaintenanceService(FakeObserver observer) : IMaintenan
         return ValueTask.FromResult(new AlarmResponse { Alarms = { observer.Current.Alarms.Select(MessageOf) } });
     }
 
-    public ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context) =>
-        Failure is null ? ValueTask.FromResult(new DefragmentResponse()) : throw new EtcdException(Failure);
+    public ValueTask<DefragmentResponse> DefragmentAsync(DefragmentRequest request, CallContext context)
+    {
+        _sizeBytes = Failure is null ? 6 << 20 : throw new EtcdException(Failure);
+        return ValueTask.FromResult(new DefragmentResponse());
+    }
 
     public ValueTask<HashResponse> HashAsync(HashRequest request, CallContext context) => throw new NotSupportedException();
 

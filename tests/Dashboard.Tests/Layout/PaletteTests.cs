@@ -107,6 +107,17 @@ public sealed class PaletteTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_search_of_values_is_no_recent_page()
+    {
+        IRenderedComponent<CommandPalette> palette = Open("");
+        Navigation.NavigateTo("/ui/leases?find=jobs");
+        Navigation.NavigateTo("/ui/keys?find=hunter2");
+        Navigation.NavigateTo("/ui/cluster");
+        palette.Find("#palette-input").Focus();
+        Assert.Equal("Leases · jobs", Titles(palette, "Recent").First());
+    }
+
+    [Fact]
     public void Recent_pages_with_one_name_are_one_row_that_opens_the_newest()
     {
         IRenderedComponent<CommandPalette> palette = Open("");

@@ -81,6 +81,21 @@ public sealed class LoginTests
         Assert.Equal(HttpStatusCode.Unauthorized, refused.StatusCode);
         Assert.False(refused.Headers.Contains("Set-Cookie"));
         Assert.Empty(host.Callers.SignedOut);
+        Assert.Contains("value=\"root\" required />", await refused.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("expired", "", "or is valid only on another member")]
+    [InlineData("expired", "?changed", "Your password is changed.")]
+    [InlineData("token-1", "?changed", "You are signed in as root.")]
+    [InlineData("open", "", "Authentication is off")]
+    public async Task The_login_says_why_it_is_shown(string cookie, string query, string sentence)
+    {
+        await using PageHost host = await StartAsync(cookie);
+        host.Callers.Names["open"] = "";
+        string page = await host.Client.GetStringAsync(new Uri("/ui/login" + query, UriKind.Relative), TestContext.Current.CancellationToken);
+        Assert.Contains(sentence, page, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -25,6 +25,19 @@ public sealed class TopologyLayoutTests
     }
 
     [Theory]
+    [InlineData(119, true)]
+    [InlineData(120, false)]
+    public void The_seat_of_a_removed_member_stays_free_only_for_a_while(int seconds, bool isFree)
+    {
+        ClusterView four = Views.Cluster(4);
+        ClusterEvent removal = Views.Happened(1, ClusterEventKind.MemberRemoved, "removed", four.Members[0].ObservedAt.AddSeconds(-seconds));
+        ClusterView three = four with { Members = [.. four.Members.Where(member => member.MemberId != 2)], Tenures = four.AllTenures(), RecentEvents = [removal] };
+        TopologyNode expected = TopologyLayout.Of(isFree ? four : Views.Cluster(3)).Nodes[^1];
+        TopologyNode last = TopologyLayout.Of(three).Nodes[^1];
+        Assert.Equal((expected.X, expected.Y), (last.X, last.Y));
+    }
+
+    [Theory]
     [InlineData(200, 200, true, "slow, 200 ms")]
     [InlineData(200, null, true, "slow, 200 ms")]
     [InlineData(200, 1, true, "")]

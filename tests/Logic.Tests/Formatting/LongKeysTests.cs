@@ -20,6 +20,21 @@ public sealed class LongKeysTests
         Assert.Equal(cut, KeyText.Parse(KeyText.Whole(cut)));
     }
 
+    [Theory]
+    [InlineData("鍵", 455, false)]
+    [InlineData("鍵", 456, true)]
+    [InlineData("鍵", 1300, true)]
+    [InlineData("a/", 2048, false)]
+    [InlineData(" ", 1366, true)]
+    [InlineData("\u0001", 682, false)]
+    [InlineData("\u0001", 683, true)]
+    public void A_key_is_cut_by_the_length_that_it_has_in_an_address(string part, int count, bool isCut)
+    {
+        byte[] key = Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat(part, count)));
+        Assert.Equal(isCut, LongKeys.HasMark(KeyText.Format(key)));
+        Assert.Equal(key, KeyText.Parse(KeyText.Format(key)));
+    }
+
     [Fact]
     public void The_last_part_stays_visible_and_names_files()
     {

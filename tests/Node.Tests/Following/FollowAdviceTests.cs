@@ -62,6 +62,18 @@ public sealed class FollowAdviceTests
     }
 
     [Theory]
+    [InlineData(0, 0, "")]
+    [InlineData(2, 0, "source-still-changes")]
+    [InlineData(0, 90, "source-has-late-keys")]
+    [InlineData(2, 90, "source-still-changes source-has-late-keys")]
+    public void A_key_that_was_put_after_the_takeover_is_a_warning_whatever_the_rate(double rate, long putAfter, string codes)
+    {
+        FixedFollow follow = new(Status with { Phase = FollowPhase.Independent, SourceWritesPerSecond = rate, PutAfterRevision = putAfter });
+
+        Assert.Equal(codes, string.Join(' ', new FollowFindings(follow, Parse(PlainSource)).FindProblems().Select(finding => finding.Code)));
+    }
+
+    [Theory]
     [InlineData(FollowPhase.Copying, 1, "Reads here fail")]
     [InlineData(FollowPhase.Copying, 2, "state of revision 2")]
     [InlineData(FollowPhase.Following, 1, "state of revision 1")]

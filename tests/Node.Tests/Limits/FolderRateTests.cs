@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Limits;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Shared.Errors;
@@ -125,7 +126,7 @@ public sealed class FolderRateTests
         for (int i = 0; i < 50; i++)
         {
             List<FolderPuts> puts = _guard.FindPuts(PutOf("a/k"))!;
-            await _guard.WaitAsync(puts, 100, TestContext.Current.CancellationToken).AsTask().Soon();
+            await _guard.WaitAsync(puts, 100, new WriteClient("", $"10.0.0.{i}", "curl"), TestContext.Current.CancellationToken).AsTask().Soon();
             Apply(PutOf("a/k"));
             FolderGuard.Release(puts);
         }
@@ -133,6 +134,7 @@ public sealed class FolderRateTests
         _time.Advance(TimeSpan.FromSeconds(5));
         LimitStatus status = Assert.Single(_guard.Statuses);
         Assert.Equal((10, 30, 10), (status.WritesPerSecond, status.DelayedRequests, status.RefusedRequests));
+        Assert.Equal("curl, 10.0.0.49", status.LastRefusedClient);
         Assert.Equal("The folder a/ uses 10 of 10 writes per second.", Assert.Single(findings.FindProblems()).Names);
         _time.Advance(TimeSpan.FromSeconds(2));
         Assert.Empty(findings.FindProblems());
@@ -180,7 +182,7 @@ public sealed class FolderRateTests
 
     private static InternalRaftRequest PutOf(string key) => new() { Put = new PutRequest { Key = ByteString.CopyFromUtf8(key) } };
 
-    private Task WaitAsync(long bytes) => _guard.WaitAsync(_guard.FindPuts(PutOf("a/k"))!, bytes, TestContext.Current.CancellationToken).AsTask();
+    private Task WaitAsync(long bytes) => _guard.WaitAsync(_guard.FindPuts(PutOf("a/k"))!, bytes, default, TestContext.Current.CancellationToken).AsTask();
 
     private void Apply(InternalRaftRequest request) => Assert.Null(_machine.Apply(_machine.AppliedIndex + 1, 1, request, 0).Error);
 

@@ -1,12 +1,15 @@
 using System.Text;
 using Google.Protobuf;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Limits;
+using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Tests.Limits;
 
@@ -28,6 +31,38 @@ public sealed class LimitServiceTests
         Assert.True(LimitErrors.IsFull(await ErrorOfAsync(() => PutAsync(node, "a/2", 200))));
         await node.Get<ILimitService>().RemoveAsync("a/"u8.ToArray(), CallContext.None);
         await PutAsync(node, "a/2", 200);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task The_delay_of_a_rate_limit_is_not_counted_as_slowness_of_the_cluster()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        await node.Get<ILimitService>().SetAsync(new FolderLimit("a/"u8.ToArray(), 0, MaxWritesPerSecond: 1, ReportsOnly: false), CallContext.None);
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(i => PutAsync(node, $"a/{i}", 1)));
+        Assert.True(Assert.Single(await node.Get<ILimitService>().ListAsync(CallContext.None)).DelayedRequests > 0);
+        TrafficMeter traffic = node.Get<TrafficMeter>();
+        Assert.True(LatencyRecorder.TotalsOf(traffic.Writes.Copy()).Length < LatencyRecorder.TotalsOf(traffic.Puts.Copy()).Length);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_dry_run_says_when_its_plan_exceeds_the_size_limit_of_a_folder()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        await PutAsync(node, "a/1", 300);
+        await node.Get<ILimitService>().SetAsync(LimitOf("a/", bytes: 1000), CallContext.None);
+        PlannedKey Planned(string key, PlannedChange change, int bytes) =>
+            new(Encoding.UTF8.GetBytes(key), change, change == PlannedChange.New ? 0 : 2, bytes);
+        string? DetailOf(params PlannedKey[] keys) => RunSteps.Forecast(new BulkPlan(RunKind.Restore, 2, keys), node.Get<IRunLog>().Limits).Detail;
+
+        Assert.Null(DetailOf(Planned("a/2", PlannedChange.New, 566), Planned("b", PlannedChange.New, 5000)));
+        Assert.Contains("a/ is limited to 1000 B", DetailOf(Planned("a/2", PlannedChange.New, 567)), StringComparison.Ordinal);
+        Assert.Null(DetailOf(Planned("a/1", PlannedChange.Changed, 933)));
+        Assert.NotNull(DetailOf(Planned("a/1", PlannedChange.Changed, 934)));
+        Assert.Null(DetailOf(Planned("a/1", PlannedChange.Deleted, 0), Planned("a/2", PlannedChange.New, 933)));
+        await PutAsync(node, "a/2", 566);
+        await Assert.ThrowsAsync<EtcdException>(() => PutAsync(node, "a/2", 567));
     }
 
     [Fact]

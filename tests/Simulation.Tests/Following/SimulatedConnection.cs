@@ -3,6 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Node.Following;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Services;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.Testing.State;
@@ -30,6 +31,11 @@ internal class SimulatedConnection(SimulatedSource source, Scheduler scheduler, 
 
     public Task<long> FindCompactedRevisionAsync(long known, CancellationToken cancellation) =>
         AnswerAsync(() => Math.Max(known, Source.Machine.Kv.CompactedRevision), cancellation);
+
+    public Task<bool> HasKeyAfterAsync(long revision, CancellationToken cancellation) => AnswerAsync(
+        () => Source.Machine.Browser.ListChanges(new ChangesQuery(default, 1) { FromRevision = revision + 1, ExcludesDeletes = true, OnlyNewestOfKeys = true })
+            .Changes.Count > 0,
+        cancellation);
 
     public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation) => Task.FromResult(false);
 

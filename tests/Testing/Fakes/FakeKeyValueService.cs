@@ -109,7 +109,7 @@ public sealed class FakeKeyValueService(FakeStore store) : IKeyValueService
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context)
     {
-        store.Compact(request.Revision);
+        store.Compact(request.Revision > store.CompactRevision ? request.Revision : throw new EtcdException(EtcdErrors.Compacted));
         return ValueTask.FromResult(new CompactionResponse { Header = store.Header() });
     }
 

@@ -87,7 +87,13 @@
       body.addEventListener("click", (event) => this.#clicked(event));
       sheet.replaceChildren(body);
       this.toggleAttribute("data-short", !longEnough(this.#lines) && !this.querySelector(".sheet__bar > .button"));
+      const typed = this.querySelector("code-tools input:focus");
       this.querySelector("code-tools")?.replaceChildren(...(longEnough(this.#lines) ? this.#tools() : []));
+      if (typed) {
+        const field = this.querySelector("code-tools input");
+        field?.focus({ preventScroll: true });
+        field?.setSelectionRange(typed.selectionStart, typed.selectionEnd);
+      }
       blocks.forEach((block) => this.#sight.observe(block));
       if (this.#query) {
         this.#search(this.#query);
@@ -183,6 +189,10 @@
 
     #search(query) {
       this.#query = query;
+      // Only the shown text can be searched. The search runs again when the rest arrives.
+      if (query) {
+        this.#showAllButton()?.click();
+      }
       this.#hits = webetcdFind.find(this.#lines, query);
       this.#hit = -1;
       if (this.#hits.length > 0) {
@@ -190,6 +200,10 @@
       } else {
         this.#mark();
       }
+    }
+
+    #showAllButton() {
+      return this.hasAttribute("data-cut") ? this.parentElement.querySelector(":scope > .value__note [data-show-all]") : null;
     }
 
     #go(step) {
@@ -217,7 +231,8 @@
       }
       webetcdFind.mark(this.#rows, this.#hits, this.#query.length, this.#hits[this.#hit]);
       const total = this.#hits.length === webetcdFind.most ? `${webetcdFind.most}+` : this.#hits.length;
-      count.textContent = !this.#query ? "" : this.#hits.length === 0 ? "Not found" : `${this.#hit + 1} of ${total}`;
+      const part = this.hasAttribute("data-cut") ? " in the shown part" : "";
+      count.textContent = !this.#query ? "" : this.#hits.length === 0 ? `Not found${part}` : `${this.#hit + 1} of ${total}${part}`;
     }
   });
 })();

@@ -46,7 +46,8 @@ internal static class EventDigest
     {
         List<List<ClusterEvent>> groups = [];
         Dictionary<Sameness, List<ClusterEvent>> lastGroups = [];
-        bool IsNews(ClusterEvent item) => !item.IsElection && !IsRoutine(item.Kind) && !(item.IsMembership && MemberPeriod.IsCatchingUp(item, events));
+        bool IsNews(ClusterEvent item) => !item.IsElection && !IsRoutine(item.Kind) && !RepeatsStart(item)
+            && !(item.IsMembership && MemberPeriod.IsCatchingUp(item, events));
         foreach (ClusterEvent item in events.Where(item => !told.Contains(item) && IsNews(item)))
         {
             Sameness key = SamenessOf(item);
@@ -62,10 +63,16 @@ internal static class EventDigest
         return groups.Select(group => group[0].IsMembership ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
     }
 
+    /// <summary>A member's own report that it bootstraps or enters the cluster.</summary>
+    private static bool RepeatsStart(ClusterEvent item) => item is { Kind: ClusterEventKind.JoinStep, OtherMemberId: 0 };
+
     private static Sameness SamenessOf(ClusterEvent item) => item switch
     {
         // A busy machine or disk can slow several members at once.
         { Kind: ClusterEventKind.SlowSync } => new(item.Kind, 0, 0, null),
+
+        // Each says how much it has freed.
+        { Kind: ClusterEventKind.Defragmented } => new(item.Kind, item.MemberId, 0, null, item.Text),
 
         // All members report a change of the membership, and the next leader may repeat a wait or a step of its predecessor.
         { IsMembership: true }
@@ -112,7 +119,7 @@ internal static class EventDigest
 
     /// <summary>What the events of one line have in common.</summary>
     /// <param name="Reporter">0 if any member may report them.</param>
-    private readonly record struct Sameness(ClusterEventKind Kind, ulong Reporter, ulong OtherMemberId, EventDetail? Detail);
+    private readonly record struct Sameness(ClusterEventKind Kind, ulong Reporter, ulong OtherMemberId, EventDetail? Detail, string Text = "");
 
     /// <param name="Members">The parts of the view that the incidents depend on.</param>
     private sealed record Digest(string Members, IReadOnlyList<Incident> Incidents);

@@ -126,10 +126,18 @@ internal sealed class LeadershipIncidents
     /// <summary>Describes an outage together with those that have the same cause, and takes them from the list.</summary>
     private string Tell(Outage outage)
     {
-        Outage[] together = [.. _untold
-            .Where(other => HaveOneCause(outage, other))
-            .OrderBy(other => other != outage)
-            .DistinctBy(other => outage.Kind == OutageKind.LostLinks ? other.Others[0] : other.Member)];
+        List<Outage> together = [outage];
+        IEnumerable<Outage> alike = _untold.Where(other => HaveOneCause(outage, other)).OrderBy(other => other != outage)
+            .DistinctBy(other => outage.Kind == OutageKind.LostLinks ? other.Others[0] : other.Member);
+        foreach (Outage other in alike.Where(other => other != outage))
+        {
+            // Members that were restarted one after another must not read as down together.
+            if (together.TrueForAll(told => !(told.Until <= other.From) && !(other.Until <= told.From)))
+            {
+                together.Add(other);
+            }
+        }
+
         _untold.RemoveAll(together.Contains);
         string names = NamesOf(together.Select(other => other.Member));
         string others = NamesOf(together.SelectMany(other => other.Others));
@@ -138,13 +146,13 @@ internal sealed class LeadershipIncidents
         return MemberNames.Sentence((outage, length) switch
         {
             ({ HasStarted: true }, null) => $"{names} started",
-            ({ HasStarted: true }, _) => $"{names} {(together.Length == 1 ? "was" : "were")} down for {length}",
+            ({ HasStarted: true }, _) => $"{names} {(together.Count == 1 ? "was" : "were")} down for {length}",
             ({ Kind: OutageKind.LostLinks }, null) => $"{names} cannot reach {others}",
             ({ Kind: OutageKind.LostLinks }, _) => $"{names} could not reach {others} for {length}",
             ({ Kind: OutageKind.BrokenLink }, null) => $"{names} and {others} cannot reach each other",
             ({ Kind: OutageKind.BrokenLink }, _) => $"{names} and {others} could not reach each other for {length}",
-            (_, null) => $"{names} {(together.Length == 1 ? "is" : "are")} {state}",
-            _ => $"{names} {(together.Length == 1 ? "was" : "were")} {state} for {length}",
+            (_, null) => $"{names} {(together.Count == 1 ? "is" : "are")} {state}",
+            _ => $"{names} {(together.Count == 1 ? "was" : "were")} {state} for {length}",
         });
     }
 

@@ -64,8 +64,8 @@ public sealed record LogLane(MemberView Member, ProgressView? Progress, ulong? B
 
             RaftView raft = Member.Raft;
             string position = raft.AppliedIndex == raft.LastIndex
-                ? $"at {Units.Count(raft.LastIndex)}"
-                : $"applied {Units.Count(raft.AppliedIndex)} of {Units.Count(raft.CommitIndex)} committed, last {Units.Count(raft.LastIndex)}";
+                ? $"at {Units.Ordinal(raft.LastIndex)}"
+                : $"applied {Units.Ordinal(raft.AppliedIndex)} of {Units.Ordinal(raft.CommitIndex)} committed, last {Units.Ordinal(raft.LastIndex)}";
             string progressText = (IsLeader, Behind) switch
             {
                 (true, _) => "leader",

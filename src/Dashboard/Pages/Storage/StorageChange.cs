@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Pages.Storage;
 
@@ -12,8 +13,14 @@ internal sealed class StorageChange(IKeyValueService keys, IMaintenanceService m
     public async Task CompactAsync(long revision, CallContext call) =>
         await keys.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, call);
 
-    public async Task DefragmentAsync(CallContext call) =>
+    /// <summary>Returns the sizes that the member reported before and after, as a sentence.</summary>
+    public async Task<string?> DefragmentAsync(CallContext call)
+    {
+        long before = (await maintenance.StatusAsync(new StatusRequest(), call)).DbSize;
         await maintenance.DefragmentAsync(new DefragmentRequest(), call);
+        long after = (await maintenance.StatusAsync(new StatusRequest(), call)).DbSize;
+        return $"Defragmented: the database had {Units.Bytes(before)}, and now has {Units.Bytes(after)}.";
+    }
 
     /// <summary>Ends the NOSPACE alarms of all members, and no others: the fence of a takeover is an alarm too. Returns whether there was one.</summary>
     public async Task<bool> EndNoSpaceAsync(CallContext call)

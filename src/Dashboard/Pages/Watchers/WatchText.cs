@@ -15,7 +15,7 @@ internal static class WatchText
     };
 
     /// <summary>The start revision; empty when the watch started at the revision of its creation.</summary>
-    public static string Start(OpenWatch watch) => watch.StartRevision == 0 ? "" : $"from revision {Units.Count(watch.StartRevision)}";
+    public static string Start(OpenWatch watch) => watch.StartRevision == 0 ? "" : $"from revision {Units.Ordinal(watch.StartRevision)}";
 
     /// <summary>The events and options that the client requested.</summary>
     public static string Requested(OpenWatch watch)
@@ -38,7 +38,7 @@ internal static class WatchText
     public static (string Word, string Weight) State(OpenWatch watch) => watch.Progress switch
     {
         WatchProgress.Synced => ("caught up", "good"),
-        WatchProgress.Waiting => ($"waits for revision {Units.Count(watch.NextRevision)}", "plain"),
+        WatchProgress.Waiting => ($"waits for revision {Units.Ordinal(watch.NextRevision)}", "plain"),
         WatchProgress.Blocked => ("client is not reading", "bad"),
         _ => ("behind", "warn"),
     };

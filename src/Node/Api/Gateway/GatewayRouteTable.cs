@@ -66,7 +66,11 @@ internal sealed class GatewayRouteTable
 
     private void AddWatch(IWatchService watches)
     {
-        RouteDescription watch = new(Prefix + "watch", "Watch", "Streams the changes of watched ranges. The body may have several requests. Also as a WebSocket.");
+        RouteDescription watch = new(
+            Prefix + "watch",
+            "Watch",
+            "Streams the changes of watched ranges. The body may have several requests. Also as a WebSocket. "
+                + "Swagger UI shows a response only after its end, so try this one with curl -N.");
         _routes.Add(new WatchRoute(watch, watches, _options, _logger, _stopping));
     }
 

@@ -84,7 +84,8 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
                 FindingCodes.BackupFailed,
                 "Scheduled backups have a problem",
                 $"{problem}{(problem.EndsWith('.') ? "" : ".")} {DescribeLast(state)}.",
-                $"If the error names no remedy, check that {state.Place} is writable and has free space. The backup is retried automatically.");
+                $"If the error names no remedy, check that this member has access to {state.Place}, and that it is writable and has free space. "
+                    + "The backup is retried automatically.");
         }
 
         if (_futureNames is [{ } latest, ..] names)

@@ -29,7 +29,7 @@ internal static class ContinuousBackupFindings
                     (problem, "Check the state of the backup on the leader, and check the network between the leader and this member."),
                 { Problem: { } problem } =>
                     (problem.TrimEnd('.') + ".",
-                        $"If the error names no remedy, check that {state.Place} is writable and has free space. "
+                        $"If the error names no remedy, check that this member has access to {state.Place}, and that it is writable and has free space. "
                             + "The backup is retried automatically."),
                 { AwaitsFullBackup: true, IsWithoutLeader: true } =>
                     ("The continuous backup needs a full backup before it can continue, and this member cannot take one without a leader.",

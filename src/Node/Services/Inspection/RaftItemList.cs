@@ -88,9 +88,9 @@ internal sealed class RaftItemList
             Compare.Types.CompareTarget.Create => ("create revision", Format(compare.CreateRevision), NoValue),
             Compare.Types.CompareTarget.Mod => ("mod revision", Format(compare.ModRevision), NoValue),
             Compare.Types.CompareTarget.Lease => ("lease", QueueKey.Hex(compare.Lease), NoValue),
-            _ => ("value", "a value", compare.Value.Length),
+            _ => ("value", "", compare.Value.Length),
         };
-        return ($"{target} {operatorText} {expected}", bytes);
+        return ($"{target} {operatorText} {expected}".TrimEnd(), bytes);
     }
 
     private static string Format(long number) => number.ToString(CultureInfo.InvariantCulture);

@@ -150,6 +150,7 @@ internal sealed class WatchFilter(WatchesQuery query)
     private bool Contains(OpenWatch watch) =>
         watch.Peer.Contains(query.Contains, StringComparison.OrdinalIgnoreCase)
         || watch.User.Contains(query.Contains, StringComparison.OrdinalIgnoreCase)
+        || watch.Program.Contains(query.Contains, StringComparison.OrdinalIgnoreCase)
         || watch.Key.AsSpan().IndexOf(_containsBytes) >= 0;
 }
 
@@ -180,6 +181,7 @@ internal static class WatchRows
             ProgressNotify = watcher.ProgressNotify,
             Fragment = watcher.Fragment,
             Peer = session.Caller.Peer,
+            Program = session.Caller.Origin?.Client ?? "",
             User = user,
             StreamOpenedAt = session.OpenedAt,
             WaitingResponses = session.WaitingResponses,

@@ -9,6 +9,13 @@ public static partial class FindingCodes
         EndsWithoutProof = true,
     };
 
+    public static FindingCode SourceHasLateKeys { get; } = new(
+        "source-has-late-keys", FindingTopic.Following, FindingScope.Cluster,
+        "Keys were put on the old cluster after the takeover, and exist only there.")
+    {
+        EndsWithoutProof = true,
+    };
+
     public static FindingCode CopyDiffers { get; } = new(
         "copy-differs", FindingTopic.Following, FindingScope.Cluster,
         "This standby cluster's hash differs from its source's.")

@@ -104,6 +104,18 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
         Assert.StartsWith(problem, TextOf(card, ".field__problem"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(0, true, "Writes: none delayed or refused on this member")]
+    [InlineData(3, true, "Writes: 3 refused on this member (last: curl, 10.0.0.7)")]
+    [InlineData(3, false, "Writes: 3 refused on this member")]
+    public async Task A_rate_limit_says_whose_count_it_shows(long refused, bool isRoot, string counts)
+    {
+        await using DashboardContext context = isRoot ? new() : DashboardContext.ForLimitedUser();
+        FolderLimit limit = new("a/"u8.ToArray(), 0, 5, ReportsOnly: false);
+        context.Load.Limits.Add(new LimitStatus(limit, 0, 1) { RefusedRequests = refused, LastRefusedClient = "curl, 10.0.0.7" });
+        Assert.Equal(counts, TextOf(context.Render<LimitsCard>(), ".table__second"));
+    }
+
     [Fact]
     public async Task Other_users_than_root_see_limits_but_no_buttons_and_no_names_in_findings()
     {

@@ -189,6 +189,21 @@ public sealed class ElectionsTests
         Assert.EndsWith(current, context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_election_after_a_lost_quorum_is_dated_by_its_winning_round()
+    {
+        ElectionScript script = new ElectionScript(DateTimeOffset.UtcNow.AddHours(-3)).Founding()
+            .At(60_000).TimesOut(2, 2, 1, 1200, 1, 3)
+            .At(7_260_000).TimesOut(2, 2, 0, 1200, 1, 3).Grants(3, 2, 2, preVote: true).Hears(2, 3, 2, preVote: true)
+            .At(7_260_100).Campaigns(2, 2, asked: [1, 3]).Grants(3, 2, 2).Hears(2, 3, 2).At(7_260_200).Leads(2, 2).Follows(3, 2, 2);
+        await using DashboardContext context = new(members: 3);
+        context.Observer.Publish(Led(context.Observer.Current), [.. script.Events]);
+        IRenderedComponent<ClusterPage> page = context.Open<ClusterPage>("/ui/cluster");
+        Assert.Matches(@"^5\d min ago", page.Find(".episodes__note").TextContent);
+        Assert.Matches(@"5\d min ago", page.Find(".election .card__note").TextContent);
+        Assert.Matches(@"Voting took\s*(19\d|20\d) ms", page.Find(".episode__facts").TextContent);
+    }
+
     private static DashboardContext Killed()
     {
         DashboardContext context = new(members: 3);

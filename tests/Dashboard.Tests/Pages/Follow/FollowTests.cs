@@ -59,7 +59,7 @@ public sealed class FollowTests : IAsyncDisposable
     {
         _follow.Current = _follow.Current with { IsReadOnly = isReadOnly, HasOtherHistory = hasOtherHistory };
         IRenderedComponent<FollowPage> page = OpenPage();
-        Assert.False(Button(page, "Rehearse").HasAttribute("disabled"));
+        Assert.Equal(isReadOnly, Button(page, "Rehearse").HasAttribute("disabled"));
         Assert.True(Button(page, "Take over…").HasAttribute("disabled"));
     }
 
@@ -80,7 +80,7 @@ public sealed class FollowTests : IAsyncDisposable
         Button(page, "Take over…").Click();
         page.Find("input[name=confirm]").Input("take over");
         page.Find("dialog form").Submit();
-        page.WaitForAssertion(() => Assert.Equal("accepts writes", page.FindAll(".pair .tag").Single().TextContent.Trim()), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal(["refuses writes", "accepts writes"], page.FindAll(".pair .tag").Select(tag => tag.TextContent)));
         Assert.Equal(new TakeOverOptions(IsDryRun: false, FencesSource: true, AcceptsLostSource: false), Assert.Single(_follow.Takeovers));
 
         Button(page, "Go back…").Click();
@@ -93,7 +93,7 @@ public sealed class FollowTests : IAsyncDisposable
     {
         IRenderedComponent<FollowPage> page = OpenPage();
         Button(page, "Compare now").Click();
-        page.WaitForAssertion(() => Assert.Contains("0000abcd", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Contains("43981", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
     }
 
     [Fact]
@@ -102,6 +102,46 @@ public sealed class FollowTests : IAsyncDisposable
         _context.AddAuthorization().SetAuthorized("ann").SetClaims(new Claim("webetcd:name", "ann"));
         _follow.Current = _follow.Current with { HasOtherHistory = true };
         Assert.Matches(@"^webetcd take-over --endpoints=http://localhost\S* --user=ann --without-source$", OpenPage().Find(".command code").TextContent);
+    }
+
+    [Theory]
+    [InlineData(FollowPhase.Following, false, SourceWrites.Accepted, 12, "no recent answer")]
+    [InlineData(FollowPhase.Following, true, SourceWrites.Alarm, 0, "alarm, refuses writes")]
+    [InlineData(FollowPhase.Following, true, SourceWrites.Unknown, 0, "")]
+    [InlineData(FollowPhase.TakingOver, true, SourceWrites.Accepted, 12, "accepts writes")]
+    [InlineData(FollowPhase.TakingOver, true, SourceWrites.Fenced, 12, "refuses writes")]
+    [InlineData(FollowPhase.Independent, true, SourceWrites.Fenced, 12, "refuses writes")]
+    [InlineData(FollowPhase.Independent, true, SourceWrites.Accepted, 12, "still gets writes")]
+    [InlineData(FollowPhase.Independent, true, SourceWrites.Accepted, 0, "accepts writes")]
+    public void The_tag_of_the_source_comes_from_its_last_answer(FollowPhase phase, bool isAnswering, SourceWrites writes, double rate, string tag)
+    {
+        _follow.Current = _follow.Current with { Phase = phase, IsSourceAnswering = isAnswering, SourceWrites = writes, SourceWritesPerSecond = rate };
+        IRenderedComponent<FollowPage> page = OpenPage();
+        Assert.Equal("Source" + tag, page.Find(".pair__head").TextContent);
+        Assert.Equal(isAnswering && rate > 0, page.Find(".pair__note").TextContent.Contains("12 writes per second", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(90)]
+    public void A_source_with_late_keys_is_not_to_be_stopped(long putAfter)
+    {
+        _follow.Current = _follow.Current with { Phase = FollowPhase.Independent, PutAfterRevision = putAfter, SourceSeenAt = null };
+        string page = OpenPage().Markup;
+        Assert.Equal(putAfter > 0, page.Contains("--rev=91", StringComparison.Ordinal));
+        Assert.Equal(putAfter == 0, page.Contains("Stop the source", StringComparison.Ordinal));
+        Assert.DoesNotContain(" yet", page, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_takeover_from_a_silent_source_names_the_command_that_does_without_it(bool isAnswering)
+    {
+        _follow.Current = _follow.Current with { IsSourceAnswering = isAnswering };
+        IRenderedComponent<FollowPage> page = OpenPage();
+        Button(page, "Take over…").Click();
+        Assert.Equal(!isAnswering, page.Find("dialog").TextContent.Contains("--without-source", StringComparison.Ordinal));
     }
 
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();

@@ -3,6 +3,7 @@ using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Observation;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Members;
 
@@ -32,6 +33,27 @@ public sealed class MembersTests : IAsyncDisposable
             ["http://127.0.0.1:2379", "http://127.0.0.1:12379", "peer URL http://127.0.0.1:22380"],
             page.FindAll(".members__address").Select(address => address.TextContent));
         Assert.Equal(["version 0.1.0", "version 0.1.0"], page.FindAll(".members__version").Select(version => version.TextContent));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("infra2")]
+    public void A_member_that_has_never_started_has_its_command_after_a_reload(string name)
+    {
+        _context.Observer.Publish(_context.Observer.Current.With(
+            3, member => member with { Name = name, IsLearner = true, Reachable = false, ObservedAt = DateTimeOffset.MinValue, ClientUrls = [] }));
+        Assert.Equal(name == "", _context.Open<ClusterPage>("/ui/cluster").Markup.Contains("NAME=http://127.0.0.1:22380", StringComparison.Ordinal));
+        Assert.Empty(_context.Open<ClusterPage>("/ui/cluster?do=remove&member=3").FindAll(".member-steps"));
+    }
+
+    [Theory]
+    [InlineData(7UL, "n7 was removed.")]
+    [InlineData(8UL, "Member not found.")]
+    public void The_form_of_a_member_that_is_gone_says_whether_it_was_removed(ulong member, string title)
+    {
+        ClusterView view = _context.Observer.Current;
+        _context.Observer.Publish(view with { Tenures = [.. view.AllTenures(), new MemberTenure(7, 3, 4) { Name = "n7", RemovedTerm = 2 }] });
+        Assert.Equal(title, _context.Open<ClusterPage>($"/ui/cluster?do=remove&member={member}").Find(".notice__title").TextContent);
     }
 
     [Fact]

@@ -20,6 +20,27 @@ public sealed class EventDigestTests
         Assert.Equal([Founded], Tell(script.Events, leader: 1));
     }
 
+    [Theory]
+    [InlineData(60_800, 2)]
+    [InlineData(60_600, 1)]
+    public void Outages_are_one_line_only_if_they_overlap(int secondStopMs, int lines)
+    {
+        ElectionScript script = new ElectionScript().Founding().At(60_000).Stopping(2).At(secondStopMs).Stopping(3).At(60_700).Started(2).At(61_500).Started(3);
+        Assert.Equal(lines, Tell(script.Events, leader: 1).Count(line => line.Contains(" down for ", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void A_bootstrap_does_not_repeat_the_start() =>
+        Assert.Equal([Founded], Tell(new ElectionScript().Add(1, ClusterEventKind.JoinStep, 0, 0).Founding().Events, leader: 1));
+
+    [Fact]
+    public void Defragmentations_fold_only_if_they_have_freed_the_same()
+    {
+        string[] texts = ["freed 6 MiB", "freed 0 bytes", "freed 0 bytes"];
+        ClusterEvent[] events = [.. texts.Select((text, i) => Views.Happened(i + 1, ClusterEventKind.Defragmented, text, Views.Start.AddSeconds(i)))];
+        Assert.Equal(["freed 0 bytes", "freed 6 MiB"], EventDigest.Important(Led(events, leader: 1), Views.Start.AddHours(1)).Select(line => line.Text));
+    }
+
     [Fact]
     public void A_handover_is_one_line_that_links_to_its_election()
     {

@@ -18,12 +18,12 @@ public sealed class RaftLogTests : IAsyncDisposable
         IReadOnlyList<IElement> rows = page.FindAll(".table--log tbody tr");
         Assert.Equal(50, rows.Count);
         Assert.Equal(["stored", "stored", "committed", "committed", "applied"], rows.Take(5).Select(row => row.QuerySelector(".tag")!.TextContent));
-        IElement put = rows.Single(row => row.QuerySelector(".log__index")!.TextContent == "1\u202F200");
+        IElement put = rows.Single(row => row.QuerySelector(".log__index")!.TextContent == "1200");
         Assert.Equal("put", put.QuerySelector(".log__kind")!.TextContent);
         Assert.Contains("/config/app/database", put.TextContent, StringComparison.Ordinal);
         Assert.Contains("value of 512 B", put.TextContent, StringComparison.Ordinal);
         Assert.Matches("alice\\s*through infra0", put.QuerySelector(".log__from")!.TextContent);
-        IElement delete = rows.Single(row => row.QuerySelector(".log__index")!.TextContent == "1\u202F201");
+        IElement delete = rows.Single(row => row.QuerySelector(".log__index")!.TextContent == "1201");
         Assert.Contains("/jobs/", delete.TextContent, StringComparison.Ordinal);
         Assert.Contains("(prefix)", delete.TextContent, StringComparison.Ordinal);
         Assert.Contains("<b>viewer</b>", rows.First(row => row.TextContent.Contains("permit", StringComparison.Ordinal)).TextContent, StringComparison.Ordinal);
@@ -38,7 +38,7 @@ public sealed class RaftLogTests : IAsyncDisposable
             .With(1, member => member with { Raft = member.Raft with { Progress = [member.Raft.Progress[2] with { Match = 1202 }] } })
             .With(3, member => member with { Raft = member.Raft with { AppliedIndex = 1210, CommitIndex = 1210, LastIndex = 1210 } }));
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");
-        Assert.Equal("2 entries not confirmed yet, at 1\u202F204", page.FindAll(".lane__words")[2].TextContent);
+        Assert.Equal("2 entries not confirmed yet, at 1204", page.FindAll(".lane__words")[2].TextContent);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class RaftLogTests : IAsyncDisposable
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");
         _context.Log.Grow(80);
         _context.Observer.Publish(_context.Observer.Current);
-        page.WaitForAssertion(() => Assert.Equal("1\u202F284", page.Find(".log__index").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("1284", page.Find(".log__index").TextContent), DashboardContext.Patience);
         Assert.Contains("30 skipped", page.Find(".watch-bar__numbers").TextContent, StringComparison.Ordinal);
         Assert.Contains("ui/raft?at=1284", page.Markup, StringComparison.Ordinal);
     }
@@ -57,7 +57,7 @@ public sealed class RaftLogTests : IAsyncDisposable
     public void A_page_at_an_index_stays_and_links_to_older_and_newer_entries()
     {
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft?at=1100");
-        Assert.Equal("1\u202F100", page.Find(".log__index").TextContent);
+        Assert.Equal("1100", page.Find(".log__index").TextContent);
         Assert.Equal(["ui/raft?at=1150", "ui/raft?at=1050", "ui/raft?at=1050"], page.FindAll(".pager a").Select(link => link.GetAttribute("href")));
         Assert.Contains("Paused at entry 1\u202F100", page.Find(".watch-bar__state").TextContent, StringComparison.Ordinal);
         page.Find("input[name=at]").Change("nothing");
@@ -65,7 +65,7 @@ public sealed class RaftLogTests : IAsyncDisposable
         Assert.Contains("whole number", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         page.Find("input[name=at]").Change("1010");
         page.Find(".log-jump").Submit();
-        page.WaitForAssertion(() => Assert.Equal("1\u202F010", page.Find(".log__index").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("1010", page.Find(".log__index").TextContent), DashboardContext.Patience);
     }
 
     [Theory]
@@ -82,10 +82,10 @@ public sealed class RaftLogTests : IAsyncDisposable
             .With(3, member => member with { Raft = member.Raft with { AppliedIndex = 1100, CommitIndex = 1104, LastIndex = 1104 } }));
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft");
         Assert.Equal(
-            ["leader, at 1\u202F204", "caught up, at 1\u202F204", "100 entries behind the leader, applied 1\u202F100 of 1\u202F104 committed, last 1\u202F104"],
+            ["leader, at 1204", "caught up, at 1204", "100 entries behind the leader, applied 1100 of 1104 committed, last 1104"],
             page.FindAll(".lane__words").Select(words => words.TextContent));
         Assert.Equal(2, page.FindAll(".lane__plot .lane__match").Count);
-        Assert.Equal(["infra2", "follower", "replicate", "1\u202F104", "1\u202F105", "1\u202F100"], page.FindAll(".twin tbody tr")[2].Children.Take(6).Select(cell => cell.TextContent.Trim()));
+        Assert.Equal(["infra2", "follower", "replicate", "1104", "1105", "1100"], page.FindAll(".twin tbody tr")[2].Children.Take(6).Select(cell => cell.TextContent.Trim()));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Browse;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
@@ -53,9 +54,31 @@ public sealed class WayBackTests
     }
 
     [Theory]
+    [InlineData(25_000, false)]
+    [InlineData(23_000, true)]
+    public async Task A_deletion_is_too_large_only_by_the_limit_of_a_restore(int mostKeys, bool isTooLarge) =>
+        Assert.Equal(isTooLarge, (await FolderDeletion.FindAsync(new LongDeletion(50, 500), [], mostKeys, CallContext.None))!.IsTooLarge);
+
+    [Theory]
+    [InlineData(true, "", "asof=5")]
+    [InlineData(false, "clean-up", "asof=5")]
+    [InlineData(false, "", "asof=4")]
+    public async Task A_key_that_was_deleted_on_its_own_does_not_return_with_its_folder(bool isRun, string note, string linkEnd)
+    {
+        await using DashboardContext context = new();
+        Array.ForEach(["/other", "/prod/old", "/prod/a"], key => context.Store.Put(key, "1"));
+        context.Store.Delete("/prod/old");
+        context.Store.Delete("/prod/a");
+        (context.Store.Clients[5], context.Store.Clients[6]) = ("", isRun ? RunMark.Create(RunKind.Delete, 5).Word : "");
+        context.Store.Notes[6] = note;
+        string? link = context.Open<KeysPage>("/ui/keys?prefix=/prod/").WaitForElement(".emptied__actions .button--primary").GetAttribute("href");
+        Assert.EndsWith(linkEnd, link, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData(10_000, 1, "asof=2")]
     [InlineData(1, 25_000, "asof=2")]
-    [InlineData(12_000, 1, null)]
+    [InlineData(2000, 500, null)]
     public async Task An_empty_folder_never_leads_into_the_middle_of_a_deletion(int transactions, int keysOfEach, string? linkEnd)
     {
         await using DashboardContext context = new();

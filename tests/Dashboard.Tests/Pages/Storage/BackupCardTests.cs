@@ -31,9 +31,9 @@ public sealed class BackupCardTests : IAsyncDisposable
             Problem = "The disk is full.",
         };
         var state = new BackupState("/backups", AreEncrypted: false, Now.AddHours(-1), 1000, Problem: null, Now.AddHours(5)) { Continuous = changes };
-        string text = _context.Render<BackupCard>(card => card.Add(c => c.Schedule, state).Add(c => c.Now, Now)).Find("#continuous-backup").TextContent;
+        string text = _context.Render<BackupCard>(card => card.Add(c => c.Schedule, state).Add(c => c.Now, Now)).Find("#backup").TextContent;
         Assert.Contains(". A disaster would lose the changes of the last 40 s now (12 revisions).", text, StringComparison.Ordinal);
-        Assert.Contains("Saving failed: The disk is full.", text, StringComparison.Ordinal);
+        Assert.Matches(@"Saving failed\.\s*The disk is full\.", text);
     }
 
     [Fact]

@@ -218,6 +218,28 @@ public sealed class StorageTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_defragmentation_gives_the_sizes_that_were_read_and_promises_none()
+    {
+        IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage");
+        Press(page, "Defragment…");
+        page.FindAll("dialog button").First(button => button.TextContent == "Defragment").Click();
+        page.WaitForAssertion(() => Assert.Matches(@"had 8(\.0)?\sMiB, and now has 6(\.0)?\sMiB", page.Find(".result").TextContent));
+    }
+
+    [Fact]
+    public void A_refused_compaction_keeps_its_input()
+    {
+        _context.Store.Put("a", "1");
+        IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage");
+        Press(page, "Compact…");
+        page.Find("dialog [name=revision]").Change("2");
+        _context.Store.Compact(2);
+        page.Find("dialog form").Submit();
+        page.WaitForElement("dialog .result");
+        Assert.Equal("2", page.Find("dialog [name=revision]").GetAttribute("value"));
+    }
+
+    [Fact]
     public void A_refusal_shows_the_message_of_the_service()
     {
         _context.Upkeep.Failure = EtcdErrors.NoLeader;

@@ -14,6 +14,15 @@ public sealed class TxnPageTests : IAsyncDisposable
     private readonly DashboardContext _context = new();
 
     [Fact]
+    public void The_text_of_a_condition_has_room_for_line_breaks()
+    {
+        IRenderedComponent<TxnPage> page = _context.Open<TxnPage>("/ui/txn");
+        Button(page, "Add condition").Click();
+        page.Find("select[name=target]").Change("Value");
+        Assert.Single(page.FindAll("textarea[name=operand]"));
+    }
+
+    [Fact]
     public void The_form_is_in_the_offered_link_and_not_in_the_address()
     {
         IRenderedComponent<TxnPage> page = _context.Open<TxnPage>("/ui/txn");

@@ -72,4 +72,14 @@ public sealed class CredentialsTests
         Assert.Equal("by alice with token deploy", OriginText.By(origin));
         Assert.Equal("with token deploy, curl/8 from 10.0.0.7", OriginText.How(origin));
     }
+
+    [Theory]
+    [InlineData("x", 72, false)]
+    [InlineData("x", 73, true)]
+    [InlineData("é", 37, true)]
+    public void A_password_beyond_the_limit_of_bcrypt_is_refused_in_its_form(string letter, int count, bool isRefused)
+    {
+        string text = string.Concat(Enumerable.Repeat(letter, count));
+        Assert.Equal(isRefused, new NewPassword { First = text, Second = text }.Problem is not null);
+    }
 }

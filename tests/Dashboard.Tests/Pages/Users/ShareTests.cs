@@ -31,6 +31,24 @@ public sealed class ShareTests : IAsyncDisposable
         Assert.Empty(_context.Auth.Passwords);
     }
 
+    [Theory]
+    [InlineData(Permission.Types.Type.Readwrite, "shop/", "shop0", true)]
+    [InlineData(Permission.Types.Type.Write, "shop/price", "", true)]
+    [InlineData(Permission.Types.Type.Read, "shop/", "shop0", false)]
+    [InlineData(Permission.Types.Type.Readwrite, "other/", "other0", false)]
+    public void Read_access_is_not_called_read_only_if_another_role_writes(Permission.Types.Type type, string key, string end, bool writes)
+    {
+        _context.Access.AddRole("dev", new Permission { PermType = type, Key = ByteString.CopyFromUtf8(key), RangeEnd = ByteString.CopyFromUtf8(end) });
+        _context.Access.AddUser("bob", hasPassword: writes, "dev");
+        IRenderedComponent<ShareDialog> dialog = Open("shop/");
+        dialog.Find("input[name=share-person]").Input("bob");
+        Assert.Equal(!writes, dialog.Find(".sharing__words").TextContent.Contains("cannot change anything", StringComparison.Ordinal));
+        dialog.Find("form").Submit();
+        string done = dialog.WaitForElement(".sharing__done").TextContent;
+        Assert.Equal(writes, done.Contains("bob can still change keys there, by the role dev.", StringComparison.Ordinal));
+        Assert.Equal(!writes, done.Contains("bob has no password", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void A_new_person_gets_a_password_that_is_shown_once()
     {

@@ -24,7 +24,7 @@ public sealed class WatchersTests : IAsyncDisposable
         Assert.All(["/registry/pods/", "(prefix)", "stream 3, watch 0", "10.0.0.4:50412", "user kube", "puts and deletes, previous values, progress", "caught up"], text => Assert.Contains(text, watches[0], StringComparison.Ordinal));
         Assert.All(["from revision 200", "behind", "713 revisions behind"], text => Assert.Contains(text, watches[1], StringComparison.Ordinal));
         Assert.All(["/config/<b>app</b>", "puts only", "client is not reading", "1\u202F200 events pending", "129 responses queued"], text => Assert.Contains(text, watches[2], StringComparison.Ordinal));
-        Assert.All(["all keys", "a page of this dashboard", "waits for revision 5\u202F000"], text => Assert.Contains(text, watches[3], StringComparison.Ordinal));
+        Assert.All(["all keys", "a page of this dashboard", "waits for revision 5000"], text => Assert.Contains(text, watches[3], StringComparison.Ordinal));
         string[] connections = [.. page.FindAll("[aria-label='Open connections'] tbody tr").Select(row => row.TextContent)];
         Assert.All(["10.0.0.4:50412", "grpc-go/1.72.1", "HTTP/2", "kube", "48\u202F211", "3 open", "2 watches"], text => Assert.Contains(text, connections[0], StringComparison.Ordinal));
         Assert.Equal("ui/watchers?find=10.0.0.4%3A50412", page.Find("[aria-label='Open connections'] a").GetAttribute("href"));

@@ -49,7 +49,7 @@ public sealed class RaftLogServiceTests
         Assert.Equal(("put", "/a", 12L, "lease abc"), (item.Word, Text(item.Key), item.ValueBytes, item.Note));
         Assert.Equal(node.Runtime.Identity.MemberId & 0xFFFF, put.RequestId >> 48);
         Assert.Equal(
-            ["if /a value = a value 14", "then put /b  11", "else delete /b../c  -1"],
+            ["if /a value = 14", "then put /b  11", "else delete /b../c  -1"],
             page.Entries.Single(entry => entry.Kind == RaftEntryKind.Txn).Items.Select(
                 row => $"{row.Word} {Text(row.Key)}{(row.RangeEnd is null ? "" : ".." + Text(row.RangeEnd))} {row.Note} {row.ValueBytes}"));
         Assert.DoesNotContain("hidden", Everything(page), StringComparison.Ordinal);

@@ -8,6 +8,7 @@ using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Services.Watches;
@@ -31,6 +32,16 @@ public sealed class ClientInspectorTests
         Assert.Equal((1, 1, 0), (page.TotalWatches, page.TotalStreams, page.TotalBehind));
         await session.DisposeAsync();
         Assert.Empty((await ListAsync(node)).Watches);
+    }
+
+    [Fact]
+    public async Task A_watch_is_found_by_its_program()
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        CallContext curl = new() { Peer = "c:1", Origin = new CallOrigin(ChangeSource.Rest, client: "curl/8.1") };
+        await using IWatchSession found = await WatchAsync(node, curl, Key("a"));
+        await using IWatchSession other = await WatchAsync(node, "c:2", Key("a"));
+        Assert.Equal("c:1", Assert.Single((await ListAsync(node, "CURL")).Watches).Peer);
     }
 
     [Fact]

@@ -37,8 +37,9 @@ public sealed class LossOfNodeJourneyTests(ChromiumFixture chromium)
 
         await first.KillAsync();
         await Assertions.Expect(page.Locator("#moved")).ToContainTextAsync($"{first.Name} stopped answering. This page now runs on n");
-        await Assertions.Expect(page.Locator("#moved")).ToContainTextAsync("what you were typing is kept");
+        await Assertions.Expect(page.Locator("#moved")).ToContainTextAsync("What you were typing is kept");
         await Assertions.Expect(page.Locator("textarea[name=value]")).ToHaveValueAsync("Grüße ✓\nhalf-written secret");
+        await Assertions.Expect(page.Locator("textarea[name=value]")).ToBeFocusedAsync();
         await Assertions.Expect(page.Locator("html")).ToHaveAttributeAsync("data-theme", "dark");
         Uri now = new(page.Url);
         Assert.Equal(view, now.PathAndQuery);

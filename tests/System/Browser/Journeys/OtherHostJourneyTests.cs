@@ -68,7 +68,7 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
             await ClusterUsers.SignInAsync(page);
         }
 
-        await Expect(page.Locator("#moved")).ToContainTextAsync("what you were typing is kept");
+        await Expect(page.Locator("#moved")).ToContainTextAsync("What you were typing is kept");
         await Expect(page.Locator("textarea[name=value]")).ToHaveValueAsync(Draft);
         await Expect(page.Locator("input[name=key]")).ToHaveValueAsync("/a/new");
         Assert.DoesNotContain(requested, url => url.Contains('#') || url.Contains("half", StringComparison.Ordinal) || url.Contains("ticket", StringComparison.Ordinal));

@@ -56,6 +56,34 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task The_menu_for_another_time_closes_with_its_choice()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, Json);
+        IPage page = window.Page;
+        await page.Locator(".asof__open").ClickAsync();
+        await page.Locator("[name=search-revision]").FillAsync("2");
+        await page.Locator("[name=search-revision]").PressAsync("Enter");
+        await Expect(page.Locator(".asof__open--past")).ToBeVisibleAsync();
+        await Expect(page.Locator("#asof")).ToBeHiddenAsync();
+    }
+
+    [Fact]
+    public async Task A_long_folder_leaves_room_for_its_keys_and_a_Japanese_key_survives_a_reload()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        string folder = new string('f', 3150) + "/";
+        await node.PutAsync(folder + new string('鍵', 300), "found");
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui/keys?prefix=" + folder);
+        Assert.InRange((await window.Page.Locator(".keytable__box").BoundingBoxAsync())!.Height, 200, 2000);
+        await window.Page.Locator("a.entry").ClickAsync();
+        await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("found");
+        await window.Page.ReloadAsync();
+        await Expect(window.Page.Locator("pre.value")).ToHaveTextAsync("found");
+    }
+
+    [Fact]
     public async Task A_value_is_a_file_of_the_same_bytes()
     {
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();

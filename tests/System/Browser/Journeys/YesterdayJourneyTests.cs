@@ -38,6 +38,7 @@ public sealed class YesterdayJourneyTests(ChromiumFixture chromium)
         using HttpClient http = new() { BaseAddress = node.Address };
         string file = backups["n1-20200131T030000Z.db"];
         await File.WriteAllBytesAsync(file, await http.GetByteArrayAsync(new Uri("/ui/backup", UriKind.Relative)));
+        Enumerable.Range(10, 18).ToList().ForEach(day => File.Copy(file, backups[$"n1-201912{day}T030000Z.db"]));
         await DeleteAsync(node);
         await node.PutAsync("/other", "later");
         using HttpResponseMessage compaction = await http.PostAsJsonAsync("/v3/kv/compaction", new { revision = 9 });
@@ -47,6 +48,7 @@ public sealed class YesterdayJourneyTests(ChromiumFixture chromium)
         IPage page = await FindFolderAsync(window);
         await page.GetByRole(AriaRole.Link, new() { Name = "Restore from a backup" }).ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = Path.GetFileName(file) }).ClickAsync();
+        Assert.True(await page.Locator(".backups__choice").EvaluateAllAsync<bool>("cards => cards.every((card) => card.scrollHeight <= card.offsetHeight)"));
         await RestoreAsync(page, node.Address, maxClicks: 6);
 
         // The same file as an upload, which each dry run sends again.

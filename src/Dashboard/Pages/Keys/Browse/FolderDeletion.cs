@@ -15,7 +15,8 @@ internal sealed record FolderDeletion(RecordedChange Last, long RevisionBefore)
     public bool IsTooLarge { get; init; }
 
     /// <summary>Reads the changes that the user may read. Returns null if the last change below the prefix is no deletion, or is compacted.</summary>
-    public static async Task<FolderDeletion?> FindAsync(IChangeLogService changes, byte[] prefix, CallContext call)
+    /// <param name="mostKeys">The keys that one restore takes.</param>
+    public static async Task<FolderDeletion?> FindAsync(IChangeLogService changes, byte[] prefix, int mostKeys, CallContext call)
     {
         ChangeListPage page = await changes.ListAsync(new ChangesQuery(prefix, PageSize), call);
         if (page.Changes is not [{ Kind: ChangeKind.Deleted } last, ..])
@@ -26,7 +27,7 @@ internal sealed record FolderDeletion(RecordedChange Last, long RevisionBefore)
         RecordedChange first = last;
         for (int readCount = page.Changes.Count; ExtendBack(page.Changes, ref first) && page.Next is not null; readCount += page.Changes.Count)
         {
-            if (readCount > BackupQuery.MaxChangedKeys)
+            if (readCount > mostKeys)
             {
                 return new FolderDeletion(last, RevisionBefore: 0) { IsTooLarge = true };
             }
@@ -55,7 +56,9 @@ internal sealed record FolderDeletion(RecordedChange Last, long RevisionBefore)
         return true;
     }
 
+    // The client's name includes the mark of a bulk operation, so a single deletion before one does not belong to it.
     private static bool IsSameAct(ChangeOrigin? earlier, ChangeOrigin? later) => earlier is null || later is null
         ? earlier == later
-        : (earlier.User, earlier.Address, earlier.Way) == (later.User, later.Address, later.Way) && later.TimeMs - earlier.TimeMs <= MaxPauseMs;
+        : (earlier.User, earlier.Address, earlier.Way, earlier.Client, earlier.Note) == (later.User, later.Address, later.Way, later.Client, later.Note)
+            && later.TimeMs - earlier.TimeMs <= MaxPauseMs;
 }

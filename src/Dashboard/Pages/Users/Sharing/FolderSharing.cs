@@ -129,10 +129,13 @@ internal sealed record FolderUser(string Name, bool CanRead, bool CanWrite, bool
 {
     public bool IsRoot => OtherRoles.Contains(AuthSetup.Root);
 
+    /// <summary>Those of <see cref="OtherRoles"/> that allow to change a key in the folder.</summary>
+    public IReadOnlyList<string> OtherWritingRoles { get; init; } = [];
+
     public string Words => (CanRead, CanWrite, IsPart) switch
     {
         (true, true, false) => "can read and change",
-        (true, false, false) => "can read",
+        (true, false, false) => OtherWritingRoles.Count > 0 ? "can read, and change some keys" : "can read",
         (false, _, false) => "can write, but not read",
         (true, true, true) => "can read and change some keys",
         (true, false, true) => "can read some keys",

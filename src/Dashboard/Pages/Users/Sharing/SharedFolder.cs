@@ -71,9 +71,10 @@ internal sealed class SharedFolder
         IReadOnlyList<string> shares = SharesOf(overview, user);
         string[] others = [.. grants.Select(grant => grant.Role).Distinct().Except(shares)];
         Permission[] whole = [.. grants.Select(grant => grant.Permission).Where(Covers)];
-        return whole.Length > 0
+        FolderUser described = whole.Length > 0
             ? new FolderUser(user.Name, whole.Any(Reads), whole.Any(Writes), false, shares, others)
             : new FolderUser(user.Name, grants.Any(grant => Reads(grant.Permission)), grants.Any(grant => Writes(grant.Permission)), true, shares, others);
+        return described with { OtherWritingRoles = [.. grants.Where(grant => Writes(grant.Permission)).Select(grant => grant.Role).Except(shares)] };
     }
 
     private bool Touches(Permission permission) => permission.RangeEnd.IsEmpty
