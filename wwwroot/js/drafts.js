@@ -40,7 +40,8 @@
   const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "" });
   // Without a connection, Back or a link can change the address while the form stays. So a changed form does not depend on the address.
   const isLeft = (field) => !done.has(field.dataset.draft) && field.form?.querySelector("form-draft")?.isChanged;
-  const collect = () => [...document.querySelectorAll("[data-draft]")].map((field) => ({ ...draftOf(field), left: isLeft(field), focused: field === lastField }));
+  const collect = () => [...document.querySelectorAll("[data-draft]")]
+    .map((field) => ({ ...draftOf(field), left: isLeft(field), focused: field === lastField }));
   // The user has not typed a quiet draft, so no message mentions it. It is the note about a lost action, or from earlier versions the position of a watch.
   const isTyped = (item) => !item.quiet;
   const lossName = "lost-action";

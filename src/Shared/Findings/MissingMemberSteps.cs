@@ -68,6 +68,12 @@ internal sealed class MissingMemberSteps
                 + "Follow the steps in the finding about that damage.";
         }
 
+        if (_silent is [{ } added] && RecoverySteps.OfUnstarted(_view, added, []).FirstOrDefault() is { } first)
+        {
+            return "This member was added, and has never connected. Remove it, or start it with an empty data directory and "
+                + $"`{first.Command}`. Replace NAME with its name, and the dots with the usual flags of the other members.";
+        }
+
         string start = AreAllPortsClosed
             ? $"{IfDamaged} Otherwise start the member again with its data. Nothing listens at its peer URL, or a firewall rejects this node."
             : "Check whether the member is running. If it is, repair the network between it and this node. "

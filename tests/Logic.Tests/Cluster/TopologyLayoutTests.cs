@@ -31,7 +31,8 @@ public sealed class TopologyLayoutTests
     {
         ClusterView four = Views.Cluster(4);
         ClusterEvent removal = Views.Happened(1, ClusterEventKind.MemberRemoved, "removed", four.Members[0].ObservedAt.AddSeconds(-seconds));
-        ClusterView three = four with { Members = [.. four.Members.Where(member => member.MemberId != 2)], Tenures = four.AllTenures(), RecentEvents = [removal] };
+        MemberView[] staying = [.. four.Members.Where(member => member.MemberId != 2)];
+        ClusterView three = four with { Members = staying, Tenures = four.AllTenures(), RecentEvents = [removal] };
         TopologyNode expected = TopologyLayout.Of(isFree ? four : Views.Cluster(3)).Nodes[^1];
         TopologyNode last = TopologyLayout.Of(three).Nodes[^1];
         Assert.Equal((expected.X, expected.Y), (last.X, last.Y));

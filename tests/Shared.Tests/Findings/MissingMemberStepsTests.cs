@@ -20,6 +20,19 @@ public sealed class MissingMemberStepsTests
     }
 
     [Theory]
+    [InlineData("", true, true)]
+    [InlineData("infra2", true, false)]
+    [InlineData("", false, false)]
+    public void A_member_that_was_added_and_never_started_gets_its_command(string name, bool isNeverSeen, bool hasCommand)
+    {
+        ClusterView view = Lose(Views.Cluster(3), 3, link => link with { IsPortClosed = true })
+            .With(3, member => member with { Name = name, ObservedAt = isNeverSeen ? DateTimeOffset.MinValue : member.ObservedAt });
+        string step = Assert.Single(ClusterFindings.Of(view)).NextStep;
+        Assert.Equal(hasCommand, step.Contains("--initial-cluster-state=existing", StringComparison.Ordinal));
+        Assert.Equal(!hasCommand, step.Contains("again with its data", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(0, false)]
     [InlineData(3, true)]
     public void A_member_that_has_reported_damage_is_told_to_start_only_with_join(int clusterSize, bool isToldToStart)

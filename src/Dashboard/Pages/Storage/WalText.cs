@@ -27,9 +27,9 @@ public static class WalText
 
     public static string Snapshot(WalLane lane) => lane switch
     {
-        { TakingIndex: { } index } => $"Taking a snapshot at entry {Units.Count(index)}…",
+        { TakingIndex: { } index } => $"Taking a snapshot at entry {Units.Ordinal(index)}…",
         { SnapshotIndex: 0 } => "No snapshot yet",
-        _ => $"Snapshot at entry {Units.Count(lane.SnapshotIndex)}",
+        _ => $"Snapshot at entry {Units.Ordinal(lane.SnapshotIndex)}",
     };
 
     /// <summary>The size and the time of the last snapshot; empty if the member has no snapshot.</summary>
@@ -85,16 +85,16 @@ public static class WalText
     public static string Positions(WalLane lane)
     {
         RaftView raft = lane.Member.Raft;
-        (string committed, string applied) = (Units.Count(raft.CommitIndex), Units.Count(raft.AppliedIndex));
+        (string committed, string applied) = (Units.Ordinal(raft.CommitIndex), Units.Ordinal(raft.AppliedIndex));
         return lane.SyncedIndex is { } synced
-            ? $"synced {Units.Count(synced)} · committed {committed} · applied {applied}"
+            ? $"synced {Units.Ordinal(synced)} · committed {committed} · applied {applied}"
             : $"committed {committed} · applied {applied}";
     }
 
     /// <summary>The state of a transfer. It has no figure that changes, so that a screen reader announces it once.</summary>
     public static string Transfer(IncomingTransfer transfer)
     {
-        string snapshot = $"snapshot at entry {Units.Count(transfer.Snapshot.Index)} from {MemberNames.Of(transfer.Sender)}";
+        string snapshot = $"snapshot at entry {Units.Ordinal(transfer.Snapshot.Index)} from {MemberNames.Of(transfer.Sender)}";
         return transfer.State switch
         {
             TransferState.Sending => $"Receiving the {snapshot}",

@@ -41,7 +41,7 @@ internal sealed class TraceDiagram
         {
             foreach (TraceLeader elected in story.Elected.Where(elected => elected.FirstStep == step))
             {
-                string text = $"An election has made {story.Text.NamesOf([elected.Member])} the leader of term {Units.Count(elected.Term)}.";
+                string text = $"An election has made {story.Text.NamesOf([elected.Member])} the leader of term {Units.Ordinal(elected.Term)}.";
                 IReadOnlyList<string> stretches = rows.LastOrDefault()?.Stretches ?? [];
                 rows.Add(new SequenceRow(LaneOf(elected.Member), "leads", "", text, "A trace does not record the votes.", stretches));
             }

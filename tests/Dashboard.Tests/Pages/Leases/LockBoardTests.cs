@@ -120,7 +120,7 @@ public sealed class LockBoardTests : IAsyncDisposable
         _context.Leases.SecondsLeft.Remove(0xbb);
         page.Find("dialog input[name=confirm]").Input("bb");
         page.Find("dialog form").Submit();
-        page.WaitForAssertion(() => Assert.Contains("The request was refused.", page.Find(".notice--error").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Contains("The request was refused.", page.Find(".notice--error").TextContent, StringComparison.Ordinal));
         Assert.Contains("There is no such lease", page.Find(".notice--error").TextContent, StringComparison.Ordinal);
     }
 

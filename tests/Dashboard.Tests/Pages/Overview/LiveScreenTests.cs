@@ -134,7 +134,7 @@ public sealed class LiveScreenTests : IAsyncDisposable
     public void Each_member_has_a_line_for_its_WAL_and_a_silent_one_shows_no_figures()
     {
         const string Figures = "128 MiB in 2 segments, 16 MiB used in the newest sync p99 3.10 ms "
-            + "Snapshot at entry 1 100 6.1 MiB, taken in 41 ms, 1 min ago";
+            + "Snapshot at entry 1100 6.1 MiB, taken in 41 ms, 1 min ago";
         _time.Step(TimeSpan.FromSeconds(7));
         Lose(2);
         Change(3, member => member with { Reachable = false, ObservedAt = DateTimeOffset.MinValue });

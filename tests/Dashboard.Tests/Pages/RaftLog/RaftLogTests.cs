@@ -28,7 +28,7 @@ public sealed class RaftLogTests : IAsyncDisposable
         Assert.Contains("(prefix)", delete.TextContent, StringComparison.Ordinal);
         Assert.Contains("<b>viewer</b>", rows.First(row => row.TextContent.Contains("permit", StringComparison.Ordinal)).TextContent, StringComparison.Ordinal);
         Assert.Contains("2 entries wait for a quorum, 2 entries are committed and not applied yet.", page.Find(".log-sentence").TextContent, StringComparison.Ordinal);
-        Assert.Equal("1\u202F000", page.FindAll(".facts .fact").Single(fact => fact.TextContent.Contains("Compacted", StringComparison.Ordinal)).QuerySelector("dd")!.TextContent);
+        Assert.Equal("1000", page.FindAll(".facts .fact").Single(fact => fact.TextContent.Contains("Compacted", StringComparison.Ordinal)).QuerySelector("dd")!.TextContent);
     }
 
     [Fact]
@@ -59,7 +59,7 @@ public sealed class RaftLogTests : IAsyncDisposable
         IRenderedComponent<RaftPage> page = _context.Open<RaftPage>("/ui/raft?at=1100");
         Assert.Equal("1100", page.Find(".log__index").TextContent);
         Assert.Equal(["ui/raft?at=1150", "ui/raft?at=1050", "ui/raft?at=1050"], page.FindAll(".pager a").Select(link => link.GetAttribute("href")));
-        Assert.Contains("Paused at entry 1\u202F100", page.Find(".watch-bar__state").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Paused at entry 1100", page.Find(".watch-bar__state").TextContent, StringComparison.Ordinal);
         page.Find("input[name=at]").Change("nothing");
         page.Find(".log-jump").Submit();
         Assert.Contains("whole number", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);

@@ -133,7 +133,7 @@ public sealed class UnfinishedRunTests : IAsyncDisposable
         _context.Keys.BeforeStep = () => Renamed == 0 ? Task.CompletedTask : throw new EtcdException(EtcdErrors.NoSpace);
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(Rename);
         page.WaitForElement(".bulk__run .button").Click();
-        page.WaitForAssertion(() => Assert.Equal("Ended early: 32 keys renamed, 38 not confirmed.", page.Find(".notice__title").TextContent));
+        page.WaitForAssertion(() => Assert.Equal("Ended early: 32 keys renamed, 38 not.", page.Find(".notice__title").TextContent));
         _context.Keys.BeforeStep = null;
     }
 

@@ -23,7 +23,7 @@ public sealed class WalPictureTests : IAsyncDisposable
         Assert.Equal(["#4 64 MiB", "#5 64 MiB", "1 spare"], card.FindAll(".segment").Select(TextOf));
         Assert.Contains("6.1 MiB, taken in 41 ms, 1 min ago", TextOf(card.Find(".wal__last")), StringComparison.Ordinal);
         Assert.Equal("104 entries since", TextOf(card.Find(".wal__since")));
-        Assert.StartsWith($"synced {Units.Count(1150)} · committed {Units.Count(1150)}", TextOf(card.Find(".wal__positions")), StringComparison.Ordinal);
+        Assert.StartsWith("synced 1150 · committed 1150", TextOf(card.Find(".wal__positions")), StringComparison.Ordinal);
 
         // The axis is from 1,000 to 1,500. Of the newest segment, one eighth lies before the snapshot and one after it.
         Assert.Equal("20%", card.Find(".wal__plot .wal__snapshot").GetAttribute("x"));

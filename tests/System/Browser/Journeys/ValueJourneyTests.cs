@@ -56,6 +56,41 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_value_whose_layout_is_cut_is_copied_as_stored_and_searched_to_its_end()
+    {
+        string value = $"[{string.Join(',', Enumerable.Range(0, 3000).Select(i => $$"""{"id":{{i}},"name":"item-{{i}}"}"""))}]";
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, value);
+        IPage page = window.Page;
+        await page.Context.GrantPermissionsAsync(["clipboard-read", "clipboard-write"]);
+        await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Show everything" })).ToBeVisibleAsync();
+        await page.GetByLabel("Copy the value").ClickAsync();
+        await Expect(page.Locator("[data-copied=copied]")).ToBeVisibleAsync();
+        Assert.Equal(value, await page.EvaluateAsync<string>("navigator.clipboard.readText()"));
+
+        await page.GetByLabel("Find in value").PressSequentiallyAsync("item-2999", new() { Delay = 100 });
+        await Expect(page.Locator(".sheet__count")).ToHaveTextAsync("1 of 1");
+        await Expect(page.GetByLabel("Find in value")).ToHaveValueAsync("item-2999");
+    }
+
+    [Fact]
+    public async Task A_kept_draft_is_offered_after_its_key_was_deleted()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, "old");
+        IPage page = window.Page;
+        await EditAsync(page);
+        await Field(page).FillAsync("mine");
+        await Field(page).PressAsync("Escape");
+        await Expect(page.Locator(".kept")).ToBeVisibleAsync();
+        using HttpClient http = new() { BaseAddress = node.Address };
+        (await http.DeleteAsync(new Uri("/api/v1/keys//value", UriKind.Relative))).EnsureSuccessStatusCode();
+        await Expect(page.GetByText("Key not found")).ToBeVisibleAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Continue editing" }).ClickAsync();
+        await Expect(Field(page)).ToHaveValueAsync("mine");
+    }
+
+    [Fact]
     public async Task The_menu_for_another_time_closes_with_its_choice()
     {
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();

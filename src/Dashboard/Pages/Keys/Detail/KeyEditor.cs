@@ -213,7 +213,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         }
         else if (Error is { } error)
         {
-            result.Fail(title, ErrorText.Of(error), form);
+            result.FailWith(error, title, form);
         }
     }
 

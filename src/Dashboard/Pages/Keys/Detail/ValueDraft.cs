@@ -45,7 +45,7 @@ public sealed class ValueDraft
     public string Text { get; private set; }
 
     /// <summary>The replaced value, as <see cref="Show"/> gives it.</summary>
-    public string BaseText { get; private set; }
+    public string BaseText { get; }
 
     public bool IsHex { get; }
 
@@ -61,10 +61,10 @@ public sealed class ValueDraft
     public static ValueDraft Of(ReadOnlyMemory<byte> value) => new(value, text: null, isHex: !KeyText.IsText(value.Span));
 
     /// <summary>Returns this instance if the text is the same.</summary>
-    public ValueDraft WithText(string text) => text == Text ? this : Copy(text, BaseText);
+    public ValueDraft WithText(string text) => text == Text ? this : Copy(text);
 
-    /// <summary>Returns a draft that replaces another version of the value. It keeps its layout, in which the text was merged.</summary>
-    public ValueDraft MergedWith(ReadOnlyMemory<byte> version, string text) => Copy(text, Show(version));
+    /// <summary>Returns a draft that replaces another version of the value. It takes that version's line ends and layout, which belong to its change.</summary>
+    public ValueDraft MergedWith(ReadOnlyMemory<byte> version, string text) => new(version, text, IsHex);
 
     /// <summary>Converts another version of the value to the same layout, so that both can be compared.</summary>
     public string Show(ReadOnlyMemory<byte> value)
@@ -110,10 +110,10 @@ public sealed class ValueDraft
         ? new DraftBreak(format, SyntaxBreak.IsUnchecked(Text, format))
         : null;
 
-    private ValueDraft Copy(string text, string baseText)
+    private ValueDraft Copy(string text)
     {
         var copy = (ValueDraft)MemberwiseClone();
-        (copy.Text, copy.BaseText) = (text, baseText);
+        copy.Text = text;
         return copy;
     }
 
