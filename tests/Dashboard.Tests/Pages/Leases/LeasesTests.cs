@@ -1,4 +1,5 @@
 using Bunit;
+using Google.Protobuf;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
@@ -7,6 +8,7 @@ using WebEtcd.Dashboard.Pages.Leases;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Leases;
@@ -14,6 +16,21 @@ namespace WebEtcd.Dashboard.Tests.Pages.Leases;
 public sealed class LeasesTests : IAsyncDisposable
 {
     private readonly DashboardContext _context = new();
+
+    [Theory]
+    [InlineData(Permission.Types.Type.Read, true)]
+    [InlineData(Permission.Types.Type.Readwrite, false)]
+    public void Revoke_is_offered_only_to_users_who_may_delete_the_keys(Permission.Types.Type type, bool isDisabled)
+    {
+        (_context.Access.IsEnabled, _context.Access.Caller) = (true, "alice");
+        _context.Access.AddUser("alice", hasPassword: true, "app");
+        _context.Access.AddRole("app", new Permission { PermType = type, Key = ByteString.CopyFromUtf8("k") });
+        (_context.Leases.SecondsLeft[0xaa], _context.Leases.SecondsLeft[0xbb]) = (45, 45);
+        _context.Store.Put("k", "v", 0xaa);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
+        Assert.Equal(isDisabled, page.Find("[aria-label='Revoke lease aa']").HasAttribute("disabled"));
+        Assert.False(page.Find("[aria-label='Revoke lease bb']").HasAttribute("disabled"));
+    }
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]

@@ -221,6 +221,7 @@ public sealed class StorageTests : IAsyncDisposable
     public void A_defragmentation_gives_the_sizes_that_were_read_and_promises_none()
     {
         IRenderedComponent<StoragePage> page = _context.Open<StoragePage>("/ui/storage");
+        Assert.DoesNotContain("can be freed", page.Markup, StringComparison.Ordinal);
         Press(page, "Defragment…");
         page.FindAll("dialog button").First(button => button.TextContent == "Defragment").Click();
         page.WaitForAssertion(() => Assert.Matches(@"had 8(\.0)?\sMiB, and now has 6(\.0)?\sMiB", page.Find(".result").TextContent));
