@@ -5,6 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Leases;
+using WebEtcd.Dashboard.Pages.Logs;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Pages.RaftLog;
 using WebEtcd.Dashboard.Pages.Storage;
@@ -23,6 +25,7 @@ namespace WebEtcd.Dashboard.Tests.Security;
 public sealed class RightsChangeTests : IAsyncDisposable
 {
     private const string Price = "42 florins";
+    private const string OpenKey = "/ui/keys?prefix=shop/&key=shop/price";
 
     private readonly DashboardContext _context = DashboardContext.ForLimitedUser();
     private readonly SteppingTime _time = new();
@@ -45,6 +48,10 @@ public sealed class RightsChangeTests : IAsyncDisposable
     [Theory]
     [InlineData("/ui/keys?prefix=shop/", Price)]
     [InlineData("/ui/keys", "shop/")]
+    [InlineData(OpenKey, Price)]
+    [InlineData(OpenKey + "&rev=2", Price)]
+    [InlineData(OpenKey + "&versions=2", Price)]
+    [InlineData("/ui/keys?find=price", "shop/")]
     [InlineData("/ui/keys?prefix=shop/gone/", "Emptied")]
     public async Task Keys_go_with_the_role_and_return_with_it(string address, string shown)
     {
@@ -75,11 +82,106 @@ public sealed class RightsChangeTests : IAsyncDisposable
     public Task The_raft_log_follows() => AssertFollowsAsync(_context.Open<RaftPage>("/ui/raft"), "table--log");
 
     [Fact]
+    public Task Logs_of_a_past_time_follow()
+    {
+        return AssertFollowsAsync(_context.Open<LogsPage>("/ui/logs?span=15m&until=2026-03-01T11:05:40"), "name=\"least\"");
+    }
+
+    [Fact]
     public async Task A_paused_list_of_clients_follows()
     {
         IRenderedComponent<WatchersPage> page = _context.Open<WatchersPage>("/ui/watchers");
         await ClickAsync(page, "Pause");
         await AssertFollowsAsync(page, "connections-title");
+    }
+
+    [Fact]
+    public async Task Leases_lose_their_keys_also_under_the_pointer()
+    {
+        _context.Leases.SecondsLeft[7] = 600;
+        _context.Store.Put("shop/leased", "v", 7);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases");
+        await page.InvokeAsync(() => page.FindComponent<LeaseRows>().Instance.OnPointer.InvokeAsync(true));
+        await AssertFollowsAsync(page, "shop/leased");
+    }
+
+    [Fact]
+    public async Task A_wider_role_brings_the_controls_that_write()
+    {
+        await ChangeAsync(Permission.Types.Type.Read);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(OpenKey);
+        WaitFor(page, Price, isShown: true);
+        WaitFor(page, "New key", isShown: false);
+        WaitFor(page, ">Edit<", isShown: false);
+        await ChangeAsync(Permission.Types.Type.Readwrite);
+        WaitFor(page, "New key", isShown: true);
+        WaitFor(page, ">Edit<", isShown: true);
+    }
+
+    [Theory]
+    [InlineData("/ui/keys?prefix=shop/gone/", "Emptied", "Restore the keys…")]
+    [InlineData(OpenKey + "&versions=2", "versions", "Restore")]
+    public async Task A_wider_role_brings_the_ways_back(string address, string loaded, string offer)
+    {
+        _context.Store.Put("shop/price", "later");
+        await ChangeAsync(Permission.Types.Type.Read);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(address);
+        WaitFor(page, loaded, isShown: true);
+        page.WaitForState(() => !IsOffered());
+        await ChangeAsync(Permission.Types.Type.Readwrite);
+        page.WaitForState(IsOffered);
+
+        bool IsOffered() => page.FindAll(".emptied__actions a, .keys__detail button").Any(way => way.TextContent.Contains(offer, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_dialog_does_not_keep_a_key_on_the_page()
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(OpenKey);
+        await page.InvokeAsync(() => page.Find("#key-menu").Children[^1].ClickAsync());
+        page.WaitForElement(".panel dialog");
+        await AssertFollowsAsync(page, Price);
+        Assert.Empty(page.FindAll(".panel dialog"));
+    }
+
+    [Fact]
+    public async Task A_draft_outlasts_the_loss_of_the_role_and_is_saved_after_its_return()
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(OpenKey);
+        await ClickAsync(page, "Edit");
+        await page.Find("textarea[name=value]").ChangeAsync("mine");
+        await AssertFollowsAsync(page, "keyfacts");
+        await page.InvokeAsync(() => page.Find("form.writing").SubmitAsync());
+        page.WaitForAssertion(() => Assert.Equal("mine", _context.Store.All().Single().Value.ToStringUtf8()));
+    }
+
+    [Fact]
+    public async Task Another_error_clears_nothing_and_the_read_is_repeated()
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(OpenKey);
+        WaitFor(page, Price, isShown: true);
+        await ChangeAsync(null, EtcdErrors.Timeout);
+        WaitFor(page, "The key could not be read.", isShown: true);
+        Assert.Contains(Price, page.Find(".keys__list").TextContent, StringComparison.Ordinal);
+        Assert.Contains(Price, page.Find(".keys__detail").TextContent, StringComparison.Ordinal);
+        Fail(EtcdErrors.PermissionDenied);
+        WaitFor(page, Price, isShown: false);
+    }
+
+    [Theory]
+    [InlineData("Delete…", "Delete 1 key")]
+    [InlineData("Export as…", "Download 1 key")]
+    public async Task A_dry_run_or_an_export_stays_until_its_keys_cannot_be_read(string action, string button)
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=shop/");
+        await ClickAsync(page, action);
+        WaitFor(page, button, isShown: true);
+        await ChangeAsync(Permission.Types.Type.Read);
+        WaitFor(page, "New key", isShown: false);
+        WaitFor(page, button, isShown: true);
+        await ChangeAsync(null);
+        WaitFor(page, "Your roles have changed", isShown: true);
+        WaitFor(page, button, isShown: false);
     }
 
     [Fact]

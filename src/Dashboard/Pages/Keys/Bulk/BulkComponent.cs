@@ -15,6 +15,8 @@ namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 /// </summary>
 public abstract class BulkComponent : AddressedPage
 {
+    private protected const string LostRights = "Your roles have changed, and no longer let you read all of these keys.";
+
     private readonly RequestSequence _reads = new();
 
     /// <summary>The keys of the action. Not set for a form that reads them from the address of the page.</summary>
@@ -42,6 +44,17 @@ public abstract class BulkComponent : AddressedPage
 
     // A plan belongs to one revision, so later changes of the cluster do not change what is shown.
     private protected override Task ClusterChangedAsync() => Task.CompletedTask;
+
+    // A plan is not made again by itself, because the user may be about to run the one that is shown.
+    private protected override Task RightsChangedAsync()
+    {
+        if (Plan?.Keys.All(key => UserRights.MayRead(key.Source ?? key.Key)) == false)
+        {
+            DiscardPlan(LostRights);
+        }
+
+        return Task.CompletedTask;
+    }
 
     /// <summary>Makes a dry run when it is admitted. <paramref name="plan"/> gets the rules that say which keys the user can write.</summary>
     private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) =>

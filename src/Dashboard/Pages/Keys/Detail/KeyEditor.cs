@@ -91,6 +91,11 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         catch (EtcdException e)
         {
             ReadError = e.Error;
+            if (ReadError == EtcdErrors.PermissionDenied)
+            {
+                // The draft stays. A later read counts as the first one, and so finds its base again.
+                (Current, Conflict, Loaded, Outdated) = (null, null, false, false);
+            }
         }
     }
 
