@@ -136,6 +136,7 @@ public sealed class KeyFileReadingTests
     [InlineData("a.yaml", "motd: |\n  \n  a\n  \tb\n", "cannot be read: This reader takes no block that begins with a line of only spaces. Remove")]
     [InlineData("a.yaml", ":queues:\n  - [mail, 2]\n:timeout: 25\n", "Line 3 cannot be read: After brackets")]
     [InlineData("a.yaml", "a:\n  :b: [1]\n  :c: 2\n", "in quotes")]
+    [InlineData("a.yaml", ":a: 1\n:b: @c\n", "Line 2 is not valid YAML")]
     [InlineData("a.yaml", "a:\n    b: 1\n  c: 2\n", "Line 3 is not valid YAML")]
     [InlineData("a.env", "A=\"1\"2", "Line 1 has text after")]
     [InlineData("notes.txt", "Only words.", "no names and values")]

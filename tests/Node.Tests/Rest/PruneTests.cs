@@ -1,4 +1,6 @@
 using System.Text.Json;
+using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Tests.Security;
 
 namespace WebEtcd.Node.Tests.Rest;
@@ -80,6 +82,17 @@ public sealed class PruneTests(SyncHost host) : IClassFixture<SyncHost>
         Assert.Equal("True", (await host.SendAsync(Sub + "&dryRun", """{"b":"1"}""", reader))["differs"]);
         Assert.Equal("400 not_possible", (await host.SendAsync(Sub + "&dryRun", """{"c":"1"}""", reader)).Error);
         Assert.Equal(403, (await host.SendAsync(Sub, """{"b":"1"}""", reader)).Status);
+    }
+
+    [Fact]
+    public async Task A_masked_key_does_not_reveal_that_it_equals_the_file()
+    {
+        await host.ResetAsync("/app/a=1");
+        BulkPlanner planner = new(host.Bench, new KeyRules(WriteRights.All, IsMasked: static _ => true));
+
+        BulkPlan plan = await planner.ImportAsync(KeyFiles.Read("", "/app/a: 1"u8.ToArray()), new FolderChange([], []), overwrites: true, host.Root);
+
+        Assert.Equal(PlannedChange.Forbidden, Assert.Single(plan.Keys).Change);
     }
 
     [Fact]

@@ -57,8 +57,13 @@ public abstract class BulkComponent : AddressedPage
     }
 
     /// <summary>Makes a dry run when it is admitted. <paramref name="plan"/> gets the rules that say which keys the user can write.</summary>
-    private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) =>
-        PlanAsync(rules => Services.GetRequiredService<FileConversions>().RunAsync(() => plan(rules), Call), static planned => planned);
+    private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) => PlanAsync(
+        rules => Services.GetRequiredService<FileConversions>().RunAsync(async () => await MarkAsync(await plan(rules)), Call),
+        static planned => planned);
+
+    /// <summary>Marks the values that would become invalid. A plan without an action is only a comparison of two revisions.</summary>
+    private protected async Task<BulkPlan> MarkAsync(BulkPlan plan) =>
+        plan.Action is null ? plan : await new SyntaxMarks(GetKeysWithSecrets()).AddToAsync(plan, Call);
 
     /// <summary>Makes a dry run whose result has more than the plan.</summary>
     /// <param name="read">Must not change what the form shows, because it may be outdated when it ends.</param>

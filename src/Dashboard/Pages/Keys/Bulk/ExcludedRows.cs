@@ -21,7 +21,11 @@ internal sealed class ExcludedRows
         }
     }
 
-    private static IEnumerable<PlannedKey> OfferedOf(BulkPlan plan) => plan.IsChoice ? [] : plan.Writes.Where(row => row.Breaks is null);
+    /// <summary>A restore is meant to be exact, and the rows of a finish were ticked before.</summary>
+    public static bool TicksInvalidValues(BulkPlan plan) => plan.IsRestore || plan.FirstRevision is not null;
+
+    private static IEnumerable<PlannedKey> OfferedOf(BulkPlan plan) =>
+        plan.IsChoice ? [] : plan.Writes.Where(row => row.Breaks is null || TicksInvalidValues(plan));
 
     // A copy is named by its source, which stays when the user corrects the target folder.
     private static (RunKind Kind, string Key) NameOf(BulkPlan plan, PlannedKey row) => (plan.Kind, KeyText.Whole(row.Source ?? row.Key));
