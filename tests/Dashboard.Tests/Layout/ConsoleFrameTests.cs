@@ -94,6 +94,12 @@ public sealed class ConsoleFrameTests
             Describe(Source with { Members = [member with { Status = Answer with { QuotaBytes = 100 } }] }));
     }
 
+    [Fact]
+    public void While_another_member_answers_a_refused_login_is_not_the_headline() => Assert.StartsWith(
+        "Degraded: ",
+        Describe(Source with { Members = [Source.Members[0], new SourceMemberView(2, "n2", false, ["http://n2:1"]) { RefusesLogin = true }] }),
+        StringComparison.Ordinal);
+
     private static string Describe(RunningSource source) =>
         $"{ConsoleFindings.Assess(source).Word}: {string.Join("; ", ConsoleFindings.Of(source).Select(finding => finding.Title))}";
 

@@ -149,6 +149,39 @@ public sealed class ConfirmedWriteTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Empty(_context.Leases.SecondsLeft));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Cancel_during_the_second_read_revokes_nothing(bool isLock)
+    {
+        IRenderedComponent<LeasesPage> page = await OpenReleaseAsync();
+        if (!isLock)
+        {
+            page = _context.Open<LeasesPage>("/ui/leases");
+            await page.Find("button[aria-label='Revoke lease aa']").ClickAsync();
+        }
+
+        TaskCompletionSource answer = new();
+        _context.Leases.BeforeKeys = () => answer.Task;
+        Task confirmed = isLock ? ConfirmAsync(page, "aa") : ClickAsync(page, "Revoke lease");
+        page.WaitForState(() => page.FindAll("dialog .button--danger[disabled]").Count == 1);
+        await ClickAsync(page, "Cancel");
+        answer.SetResult();
+        await confirmed;
+        Assert.Contains(0xaa, _context.Leases.SecondsLeft.Keys);
+    }
+
+    [Fact]
+    public async Task A_key_that_is_too_large_to_write_can_still_be_deleted()
+    {
+        _context.RunLog.Limits = _context.RunLog.Limits with { WrittenBytes = 10 };
+        _context.Store.Put("a/a-name-above-the-limit", "v");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=a/");
+        await ClickAsync(page, "Delete…");
+        await ClickAsync(page, "Delete 1 key");
+        page.WaitForAssertion(() => Assert.Empty(Content));
+    }
+
     [Fact]
     public async Task Turning_authentication_on_names_each_token_that_ends_and_keeps_the_roles()
     {

@@ -82,6 +82,24 @@ public sealed class RightsChangeTests : IAsyncDisposable
     public Task The_raft_log_follows() => AssertFollowsAsync(_context.Open<RaftPage>("/ui/raft"), "table--log");
 
     [Fact]
+    public async Task Another_error_leaves_the_rows_of_the_pages_for_root()
+    {
+        await AssertStaysAsync(_context.Open<RaftPage>("/ui/raft"), "table--log");
+        await AssertStaysAsync(_context.Open<LogsPage>("/ui/logs"), "name=\"least\"");
+        await AssertStaysAsync(_context.Open<WatchersPage>("/ui/watchers"), "connections-title");
+
+        async Task AssertStaysAsync<T>(IRenderedComponent<T> page, string shown)
+            where T : IComponent
+        {
+            WaitFor(page, shown, isShown: true);
+            await ChangeAsync(null, EtcdErrors.Timeout);
+            WaitFor(page, "notice--error", isShown: true);
+            Assert.Contains(shown, page.Markup, StringComparison.Ordinal);
+            await ChangeAsync(Permission.Types.Type.Readwrite);
+        }
+    }
+
+    [Fact]
     public Task Logs_of_a_past_time_follow()
     {
         return AssertFollowsAsync(_context.Open<LogsPage>("/ui/logs?span=15m&until=2026-03-01T11:05:40"), "name=\"least\"");

@@ -25,11 +25,15 @@ public sealed class FakeLeaseService : ILeaseService
     /// <summary>A lease with more keys is refused if its keys are asked for, as under a memory limit.</summary>
     public int MaxKeys { get; set; } = int.MaxValue;
 
-    public ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
+    /// <summary>A read of the keys of a lease waits for it.</summary>
+    public Func<Task> BeforeKeys { get; set; } = () => Task.CompletedTask;
+
+    public async ValueTask<LeaseTimeToLiveResponse> TimeToLiveAsync(LeaseTimeToLiveRequest request, CallContext context)
     {
+        await (request.Keys ? BeforeKeys() : Task.CompletedTask);
         LeaseTimeToLiveResponse answer = new() { ID = request.ID, TTL = SecondsLeft.GetValueOrDefault(request.ID, -1), GrantedTTL = 60 };
         answer.Keys.Add(request.Keys ? Store?.All().Where(kv => kv.Lease == request.ID).Select(kv => kv.Key) ?? [] : []);
-        return answer.Keys.Count > MaxKeys ? throw new EtcdException(StatusCode.ResourceExhausted, "too many keys") : ValueTask.FromResult(answer);
+        return answer.Keys.Count > MaxKeys ? throw new EtcdException(StatusCode.ResourceExhausted, "too many keys") : answer;
     }
 
     public ValueTask<LeaseGrantResponse> GrantAsync(LeaseGrantRequest request, CallContext context)
