@@ -32,7 +32,9 @@
     forgetRemoved();
     edited.add(target);
   }, true);
-  ["pointerdown", "keydown", "wheel"].forEach((type) => document.addEventListener(type, () => { usedAt = performance.now(); }, { capture: true, passive: true }));
+  for (const type of ["pointerdown", "keydown", "wheel"]) {
+    document.addEventListener(type, () => { usedAt = performance.now(); }, { capture: true, passive: true });
+  }
 
   function isIdle() {
     forgetRemoved();

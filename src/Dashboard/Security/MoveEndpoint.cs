@@ -98,7 +98,8 @@ internal static class MoveEndpoint
 
         await http.Response.WriteAsync(
             $"""
-            " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" /><meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" />
+            " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" />
+            <meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" />
             <meta name="webetcd-login" content="{WebUtility.HtmlEncode(login)}" />
             <script src="{assets.Link(AssetBundle.Head.Path)}"></script><script src="{assets.Link(AssetBundle.Move.Path)}"></script></head>
             <body></body>

@@ -37,7 +37,8 @@ internal static class ContinuousBackupFindings
                 { AwaitsFullBackup: true } =>
                     ("The changes cannot be restored without a full backup.", "Wait for the full backup, which is taken automatically."),
                 { IsStandby: true } =>
-                    ("This member does not save the changes itself, and does not know the cause.", "Check the state of the backup on the member that saves them."),
+                    ("This member does not save the changes itself, and does not know the cause.",
+                        "Check the state of the backup on the member that saves them."),
                 _ => (
                     "The backup location accepts changes more slowly than clients write them.",
                     $"Check the disk or the network of {state.Place}."),
