@@ -63,12 +63,8 @@ public sealed class ActionResult
     internal void Fail(string title, string? reason, object? form = null) => Set(title, reason, isFailure: true, form);
 
     /// <param name="openTitle">The title unless the error is a certain refusal. After a timeout, the action may still take effect.</param>
-    internal void FailWith(EtcdError error, string openTitle, object? form = null)
-    {
-        bool isRefused = error.Code is StatusCode.InvalidArgument or StatusCode.NotFound or StatusCode.AlreadyExists or StatusCode.PermissionDenied
-            or StatusCode.ResourceExhausted or StatusCode.FailedPrecondition or StatusCode.OutOfRange or StatusCode.Unauthenticated;
-        Fail(isRefused ? "The request was refused." : openTitle, ErrorText.Of(error), form);
-    }
+    internal void FailWith(EtcdError error, string openTitle, object? form = null) =>
+        Fail(error.IsRejection ? "The request was refused." : openTitle, ErrorText.Of(error), form);
 
     /// <summary>Refuses the input of a form if it has a problem. Returns whether it has one.</summary>
     internal bool Refuses(string? problem, object form)

@@ -149,11 +149,6 @@ internal sealed class BulkRunner(
         }
     }
 
-    /// <summary>Whether this status guarantees that the transaction was not applied.</summary>
-    private static bool IsRejection(StatusCode code) => code
-        is StatusCode.InvalidArgument or StatusCode.PermissionDenied or StatusCode.Unauthenticated or StatusCode.FailedPrecondition
-        or StatusCode.ResourceExhausted or StatusCode.NotFound or StatusCode.OutOfRange;
-
     // The dry run may be old, and readers of the history search for the run back to this revision.
     private async Task<long> ReadRevisionAsync(CallContext call)
     {
@@ -332,7 +327,7 @@ internal sealed class BulkRunner(
                 retries++;
                 await Task.Delay(RetryDelay, time);
             }
-            catch (EtcdException error) when (!IsRejection(error.Error.Code))
+            catch (EtcdException error) when (!error.Error.IsRejection)
             {
                 Progress = Progress with { Unknown = step.Length };
                 throw;

@@ -6,6 +6,10 @@ public sealed record EtcdError(StatusCode Code, string Message)
 {
     /// <summary>The cause and the next step, for the caller only: it may name keys, so it is never logged. Null for most errors.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>Whether the request was certainly not applied. After other errors, such as a timeout, it may still take effect.</summary>
+    public bool IsRejection => Code is StatusCode.InvalidArgument or StatusCode.PermissionDenied or StatusCode.Unauthenticated
+        or StatusCode.FailedPrecondition or StatusCode.ResourceExhausted or StatusCode.NotFound or StatusCode.OutOfRange;
 }
 
 /// <summary>Thrown by services for an expected failure.</summary>

@@ -12,7 +12,7 @@ internal sealed class FakeCallers : ICallerService, ISignOutService
     /// <summary>The user of calls without a valid token; null refuses them.</summary>
     public string? AnybodyIs { get; set; }
 
-    public EtcdError Refusal { get; init; } = EtcdErrors.InvalidAuthToken;
+    public EtcdError Refusal { get; set; } = EtcdErrors.InvalidAuthToken;
 
     public bool IsAuthenticationEnabled { get; set; } = true;
 

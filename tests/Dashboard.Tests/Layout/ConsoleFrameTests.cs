@@ -61,13 +61,14 @@ public sealed class ConsoleFrameTests
     }
 
     [Theory]
-    [InlineData(true, "The state of a cluster as of 2030-01-31 14:00:05.000 UTC.")]
-    [InlineData(false, "The state of a cluster at one moment. The backup does not show its time.")]
-    public async Task The_overview_of_a_backup_names_its_time(bool hasTime, string sentence)
+    [InlineData(true, false, "The state of a cluster as of 2030-01-31 14:00:05.000 UTC.")]
+    [InlineData(true, true, "The state of a cluster whose last write was at 2030-01-31 14:00:05.000 UTC.")]
+    [InlineData(false, true, "The state of a cluster at one moment. The backup does not show its time.")]
+    public async Task The_overview_of_a_backup_names_its_time(bool hasTime, bool isRenamed, string sentence)
     {
         await using DashboardContext context = new();
         DateTimeOffset? asOf = hasTime ? new DateTimeOffset(2030, 1, 31, 14, 0, 5, TimeSpan.Zero) : null;
-        context.Services.AddSingleton<IConsoleService>(new FixedConsole(new OpenedBackup("backup.db", 1) { AsOf = asOf }));
+        context.Services.AddSingleton<IConsoleService>(new FixedConsole(new OpenedBackup("backup.db", 1) { AsOf = asOf, IsAsOfLastWrite = isRenamed }));
         Assert.Equal(sentence, context.Open<ConsoleOverview>("/ui").Find(".page-head__lead").TextContent.Trim());
     }
 

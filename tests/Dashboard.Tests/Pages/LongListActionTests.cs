@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Keys.Find;
+using WebEtcd.Dashboard.Pages.Leases;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Protos;
@@ -41,7 +42,10 @@ public sealed class LongListActionTests : IAsyncDisposable
         }
 
         string link = _context.Open<ChangesPage>("/ui/changes").WaitForElement(".change__undo").GetAttribute("href")!;
-        Run(_context.Open<KeysPage>(link));
+        IRenderedComponent<KeysPage> undo = _context.Open<KeysPage>(link);
+        undo.WaitForElement(".differences");
+        Assert.Empty(undo.FindAll(".summary"));
+        Run(undo);
         Assert.Equal(Keys, StoredKeys);
     }
 
@@ -72,6 +76,35 @@ public sealed class LongListActionTests : IAsyncDisposable
         page.Find(".bulk__form").Submit();
         Run(page);
         Assert.Equal(KeyFinder.MaxHits + 2, _context.Store.All().Count(kv => kv.Value.ToStringUtf8() == "new"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_lease_on_a_later_page_is_the_one_that_is_revoked(bool isLimited)
+    {
+        Fill(isLimited, keys: 0);
+        for (int id = 1; id <= Keys; id++)
+        {
+            _context.Leases.SecondsLeft[id] = 600;
+            _context.Store.Put($"app/{id}", "v", id);
+        }
+
+        string next = _context.Open<LeasesPage>("/ui/leases").FindAll(".pager a")[^1].GetAttribute("href")!;
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>(next);
+        long shown = Convert.ToInt64(page.Find(".row--lease .row__name").TextContent, 16);
+        Click(page, ".row--lease button", "Revoke");
+        Click(page, "dialog button", "Revoke");
+        page.WaitForElement(".result");
+        Assert.InRange(shown, 2, Keys);
+        Assert.Equal([shown], Enumerable.Range(1, Keys).Select(id => (long)id).Except(_context.Leases.SecondsLeft.Keys));
+    }
+
+    [Fact]
+    public void A_revision_is_printed_so_that_it_can_be_pasted()
+    {
+        Fill(isLimited: false, keys: 1076);
+        Assert.Equal("revision 1078", _context.Open<ChangesPage>("/ui/changes").WaitForElement(".change__place").TextContent);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Values;
 
@@ -90,10 +91,12 @@ public sealed class LoginTests
     [InlineData("expired", "?changed", "Your password is changed.")]
     [InlineData("token-1", "?changed", "You are signed in as root.")]
     [InlineData("open", "", "Authentication is off")]
+    [InlineData("deleted", "", "its user was deleted")]
     public async Task The_login_says_why_it_is_shown(string cookie, string query, string sentence)
     {
         await using PageHost host = await StartAsync(cookie);
         host.Callers.Names["open"] = "";
+        host.Callers.Refusal = cookie == "deleted" ? EtcdErrors.PermissionDenied : EtcdErrors.InvalidAuthToken;
         string page = await host.Client.GetStringAsync(new Uri("/ui/login" + query, UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Contains(sentence, page, StringComparison.Ordinal);
     }

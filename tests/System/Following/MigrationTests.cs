@@ -22,6 +22,33 @@ public sealed class MigrationTests
     }
 
     [Fact]
+    public async Task A_key_that_is_put_on_the_source_after_the_takeover_stays_a_warning_and_a_deletion_does_not()
+    {
+        const string Late = "source-has-late-keys";
+        await using Migration pair = await StartAsync(ServerProgram.Etcd());
+        using HttpClient http = new() { BaseAddress = new Uri(pair.CopyUrl) };
+        async Task<bool> HasAsync(string path, string text) =>
+            (await http.GetStringAsync(new Uri(path, UriKind.Relative))).Contains(text, StringComparison.Ordinal);
+        await pair.Source.PutAsync("early", "1");
+        await pair.TakeOverEventuallyAsync("--fence=false");
+        Assert.True(await HasAsync("/ui/follow", "tag--warn\">accepts writes"));
+
+        await pair.Source.CallAsync("KV/DeleteRange", new DeleteRangeRequest { Key = RootClient.Bytes("early") }, DeleteRangeResponse.Parser);
+        await Eventually.TrueAsync("the finding about changes", () => HasAsync("/api/v1/findings", "source-still-changes"));
+        await Eventually.TrueAsync("the end of that finding", () => HasAsync("/ui/follow", "tag--warn\">accepts writes"));
+        Assert.False(await HasAsync("/api/v1/findings", Late));
+
+        await pair.Source.PutAsync("late", "1");
+        await Eventually.TrueAsync("the finding about the key", () => HasAsync("/api/v1/findings", Late));
+        AlarmRequest full = new() { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = 1, Alarm = AlarmType.Nospace };
+        await pair.Source.CallAsync("Maintenance/Alarm", full, AlarmResponse.Parser);
+        await Eventually.TrueAsync("the source's alarm", () => HasAsync("/ui/follow", "alarm, refuses writes"));
+        await pair.KillSourceAsync();
+        await Eventually.TrueAsync("the source's silence", () => HasAsync("/ui/follow", "no recent answer"));
+        Assert.True(await HasAsync("/ui/follow", "The source has writes that this cluster lacks."));
+    }
+
+    [Fact]
     public async Task A_lease_lives_while_it_is_renewed_at_either_cluster_and_survives_the_way_back()
     {
         await using Migration pair = await StartAsync(ServerProgram.Etcd(), "--follow-forward-writes");

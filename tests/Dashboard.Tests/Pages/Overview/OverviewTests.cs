@@ -37,6 +37,14 @@ public sealed class OverviewTests
     }
 
     [Fact]
+    public async Task The_summary_of_the_checks_does_not_repeat_a_finding()
+    {
+        await using DashboardContext context = new(members: 3);
+        context.Observer.Publish(context.Observer.Current.With(3, member => member with { Reachable = false }));
+        Assert.Equal("What was checked, and what could not be checked", context.Open<OverviewPage>("/ui").Find(".checks summary").TextContent);
+    }
+
+    [Fact]
     public async Task A_lost_quorum_is_explained_once()
     {
         await using DashboardContext context = new(members: 3);

@@ -5,6 +5,7 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Cluster;
+using WebEtcd.Dashboard.Pages.Playground;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
@@ -308,6 +309,15 @@ public sealed class PlaygroundTests : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();
+
+    [Fact]
+    public async Task Writes_without_an_answer_are_not_called_unwritten()
+    {
+        await using DashboardContext context = new();
+        IRenderedComponent<TrafficControls> counts = context.Render<TrafficControls>(
+            controls => controls.Add(parameter => parameter.Traffic, new PlaygroundTrafficView(0, Written: 401, Failed: 6, Problem: null)));
+        Assert.Equal(["Written", "Not confirmed"], counts.FindAll("dt").Select(label => label.TextContent));
+    }
 
     private IRenderedComponent<PlaygroundBar> OpenBar()
     {

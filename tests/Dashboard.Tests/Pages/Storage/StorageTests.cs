@@ -227,6 +227,17 @@ public sealed class StorageTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Matches(@"had 8(\.0)?\sMiB, and now has 6(\.0)?\sMiB", page.Find(".result").TextContent));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_hash_is_offered_only_with_a_quorum(bool hasQuorum)
+    {
+        await using DashboardContext context = new(members: 3);
+        ClusterView degraded = context.Observer.Current.With(2, member => member with { Reachable = false });
+        context.Observer.Publish(degraded.With(3, member => member with { Reachable = hasQuorum }));
+        Assert.Equal(!hasQuorum, context.Open<StoragePage>("/ui/storage").Find(".card--hash button").HasAttribute("disabled"));
+    }
+
     [Fact]
     public void A_refused_compaction_keeps_its_input()
     {

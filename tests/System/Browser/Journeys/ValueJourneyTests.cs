@@ -81,7 +81,8 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await EditAsync(page);
         await Field(page).FillAsync("mine");
-        await Field(page).PressAsync("Escape");
+        await page.Keyboard.PressAsync("Escape");
+        await page.Keyboard.PressAsync("Escape");
         await Expect(page.Locator(".kept")).ToBeVisibleAsync();
         using HttpClient http = new() { BaseAddress = node.Address };
         (await http.DeleteAsync(new Uri("/api/v1/keys//value", UriKind.Relative))).EnsureSuccessStatusCode();
