@@ -9,6 +9,7 @@ using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Changes;
 
@@ -212,6 +213,17 @@ public sealed class ChangesTests
         context.Changes.Failure = EtcdErrors.PermissionDenied;
         IRenderedComponent<ChangesPage> page = context.Open<ChangesPage>("/ui/changes");
         Assert.Contains("None of your roles lets you read keys.", page.Find(".notice").TextContent, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, "", "k0")]
+    [InlineData(2, "contains=k0", "at least 1 key")]
+    public async Task A_bulk_operation_is_named_by_a_key_only_if_it_has_no_other(int keys, string query, string summary)
+    {
+        await using DashboardContext context = new();
+        context.Store.Write(revision => [.. Enumerable.Range(0, keys).SelectMany(i => context.Store.Put(Put($"k{i}", "v"), revision))]);
+        context.Store.Clients[2] = RunMark.Create(RunKind.Import, 1).Word;
+        Assert.Equal(summary, context.Open<ChangesPage>("/ui/changes?" + query).WaitForElement(".change__key--run .mono").TextContent);
     }
 
     [Theory]

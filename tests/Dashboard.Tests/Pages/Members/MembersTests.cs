@@ -1,9 +1,12 @@
 using Bunit;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Cluster;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Members;
 
@@ -44,6 +47,15 @@ public sealed class MembersTests : IAsyncDisposable
             3, member => member with { Name = name, IsLearner = true, Reachable = false, ObservedAt = DateTimeOffset.MinValue, ClientUrls = [] }));
         Assert.Equal(name == "", _context.Open<ClusterPage>("/ui/cluster").Markup.Contains("NAME=http://127.0.0.1:22380", StringComparison.Ordinal));
         Assert.Empty(_context.Open<ClusterPage>("/ui/cluster?do=remove&member=3").FindAll(".member-steps"));
+    }
+
+    [Fact]
+    public async Task Only_root_gets_the_steps_for_a_member_that_has_never_started()
+    {
+        await using DashboardContext limited = new(members: 3);
+        limited.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "alice", AllAreRoot = false });
+        limited.Observer.Publish(limited.Observer.Current.With(3, member => member with { Name = "", Reachable = false, ObservedAt = DateTimeOffset.MinValue }));
+        Assert.Empty(limited.Open<ClusterPage>("/ui/cluster").FindAll(".member-steps"));
     }
 
     [Theory]

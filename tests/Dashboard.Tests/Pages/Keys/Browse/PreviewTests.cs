@@ -68,6 +68,7 @@ public sealed class PreviewTests
     [InlineData("/registry/secrets/x", "{}", "••••••", "Secret")]
     [InlineData("a", "{\"user\":\"app\",\"password\":\"hunter2\"}", "••••••", "Secret")]
     [InlineData("a", "postgres://app:hunter2@db/x", "••••••", "Secret")]
+    [InlineData("a", """["postgres:\/\/app:hunter2@db"]""", "••••••", "Secret")]
     [InlineData("a", "-----BEGIN RSA PRIVATE KEY-----\nMII", "••••••", "Secret")]
     [InlineData("a", "https://example.com:80/a@b", "https://example.com:80/a@b", "Value")]
     [InlineData("a", "k8s\0\n\t\n\u0002v1\u0012\u0003Pod", "Pod (v1)", "Note")]

@@ -63,6 +63,18 @@ public sealed class ShownValueTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("// a comment\n")]
+    [InlineData("{")]
+    public void JSON_that_is_shown_as_stored_has_no_such_note_when_it_is_cut(string start)
+    {
+        _context.Store.Put("k", $$"""{{start}}{"a":"{{new string('x', 140_000)}}\/"}""");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=k&as=json");
+        page.WaitForElement("[data-show-all]");
+        Assert.DoesNotContain("the spelling of the Text tab", page.Markup, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("/ui/keys?key=vault/a", ".value")]
     [InlineData("/ui/keys?key=vault/a&rev=2", ".value")]
     [InlineData("/ui/keys?key=vault/a&versions=all", ".history__detail")]
