@@ -153,7 +153,7 @@ internal static partial class Secrets
     private static bool MatchesContent(string text)
     {
         ChargeHints(text);
-        return SecretContent().IsMatch(text);
+        return text.AsSpan().ContainsAny(Hints) && SecretContent().IsMatch(text);
     }
 
     private static bool Mentions(string text)
