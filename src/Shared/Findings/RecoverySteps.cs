@@ -250,7 +250,7 @@ public static partial class RecoverySteps
     public static IEnumerable<RecoveryStep> OfUnstarted(ClusterView view, MemberView member, IReadOnlyList<string> etcdctl)
     {
         // A member of the first start has its name from --initial-cluster, and one that joins automatically brings it.
-        if (member is not { Name.Length: 0, NeverSeen: true })
+        if (!member.NeverSeen || !MemberText.IsId(member.NameOrId(), member.MemberId))
         {
             return [];
         }

@@ -39,13 +39,13 @@ public sealed class MembersTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("")]
+    [InlineData("3")]
     [InlineData("infra2")]
     public void A_member_that_has_never_started_has_its_command_after_a_reload(string name)
     {
         _context.Observer.Publish(_context.Observer.Current.With(
             3, member => member with { Name = name, IsLearner = true, Reachable = false, ObservedAt = DateTimeOffset.MinValue, ClientUrls = [] }));
-        Assert.Equal(name == "", _context.Open<ClusterPage>("/ui/cluster").Markup.Contains("NAME=http://127.0.0.1:22380", StringComparison.Ordinal));
+        Assert.Equal(name == "3", _context.Open<ClusterPage>("/ui/cluster").Markup.Contains("NAME=http://127.0.0.1:22380", StringComparison.Ordinal));
         Assert.Empty(_context.Open<ClusterPage>("/ui/cluster?do=remove&member=3").FindAll(".member-steps"));
     }
 

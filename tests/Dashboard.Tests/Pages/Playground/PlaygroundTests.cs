@@ -60,6 +60,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     public void A_user_who_loses_the_role_root_is_refused_and_then_loses_the_buttons()
     {
         FakeCallers callers = new() { AnybodyIs = "ann" };
+        (_context.Access.IsEnabled, _context.Access.Caller) = (true, "ann");
         _context.Services.AddSingleton<ICallerService>(callers);
         IRenderedComponent<PlaygroundBar> bar = OpenBar();
         callers.AllAreRoot = false;
@@ -77,6 +78,7 @@ public sealed class PlaygroundTests : IAsyncDisposable
     public void The_open_page_Cluster_follows_the_role_root()
     {
         FakeCallers callers = new() { AnybodyIs = "ann" };
+        (_context.Access.IsEnabled, _context.Access.Caller) = (true, "ann");
         _context.Services.AddSingleton<ICallerService>(callers).AddSingleton<IPlaygroundService>(_playground);
         IRenderedComponent<ClusterPage> page = _context.Open<ClusterPage>("/ui/cluster");
         callers.AllAreRoot = false;
