@@ -22,7 +22,7 @@ public sealed class KeyFileReadingTests
         const string Expected = "city=Zürich|web/port=80";
         foreach (string lines in new[] { text, text.Replace("\n", "\r\n", StringComparison.Ordinal), text.Replace('\n', '\r'), text.TrimEnd(), "\n\n" + text + "\n\n" })
         {
-            foreach (Encoding encoding in new Encoding[] { new UTF8Encoding(false), new UTF8Encoding(true), new UnicodeEncoding(false, true), new UnicodeEncoding(true, true) })
+            foreach (Encoding encoding in new[] { new UTF8Encoding(false), Encoding.UTF8, Encoding.Unicode, Encoding.BigEndianUnicode })
             {
                 Assert.Equal(Expected, Told(KeyFiles.Read(name, [.. encoding.Preamble, .. encoding.GetBytes(lines)])));
             }

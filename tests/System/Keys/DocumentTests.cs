@@ -76,17 +76,21 @@ public sealed class DocumentTests
 
         const string Bodies = "Problem ImportResult ImportedKey NewReplacement ReplaceResult ReplacedKey WordChange RestoreResult RestoredKey "
             + "RunResult RunFolder RunSteps";
-        Assert.DoesNotContain(Bodies.Split(' ').SelectMany(body => FieldsOf(body).EnumerateObject()), field => !field.Value.TryGetProperty("description", out _));
+        Assert.DoesNotContain(
+            Bodies.Split(' ').SelectMany(body => FieldsOf(body).EnumerateObject()), field => !field.Value.TryGetProperty("description", out _));
         Assert.Equal("= != < >", ValuesOf(FieldsOf("TxnCondition").GetProperty("is")));
 
         (string Name, JsonElement Schema)[] parameters =
         [
             .. description.GetProperty("paths").EnumerateObject()
                 .SelectMany(path => path.Value.EnumerateObject())
-                .SelectMany(operation => operation.Value.TryGetProperty("parameters", out JsonElement all) ? [.. all.EnumerateArray()] : Array.Empty<JsonElement>())
+                .SelectMany(operation => operation.Value.TryGetProperty("parameters", out JsonElement all)
+                    ? [.. all.EnumerateArray()]
+                    : Array.Empty<JsonElement>())
                 .Select(parameter => (parameter.GetProperty("name").GetString()!, parameter.GetProperty("schema"))),
         ];
-        Assert.DoesNotContain(parameters, parameter => parameter.Schema.GetProperty("type").ValueEquals("integer") && !parameter.Schema.TryGetProperty("minimum", out _));
+        Assert.DoesNotContain(
+            parameters, parameter => parameter.Schema.GetProperty("type").ValueEquals("integer") && !parameter.Schema.TryGetProperty("minimum", out _));
         Assert.Equal(
             ["by", "format", "in", "invalid", "kind", "period", "way"],
             parameters.Where(parameter => ValuesOf(parameter.Schema) != "").Select(parameter => parameter.Name).Distinct().Order());

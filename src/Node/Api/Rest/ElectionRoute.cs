@@ -40,7 +40,8 @@ internal sealed class ElectionRoute(
                 Flag("follow", "Streams each election when it has a winner."),
                 Number(
                     "timeout",
-                    "With 'follow': ends the stream after this many seconds. This page shows a stream only when it has ended.").Within(1, KeyWatcher.MaxTimeoutSeconds),
+                    "With 'follow': ends the stream after this many seconds. This page shows a stream only when it has ended.")
+                    .Within(1, KeyWatcher.MaxTimeoutSeconds),
                 Header("Last-Event-ID", "With 'follow': the term of the last election received. Browsers send it automatically."))
             .WithMetadata(RouteTrait.EndsWhenServerStops, RouteTrait.ChecksOwnParameters)
             .WithResponse(

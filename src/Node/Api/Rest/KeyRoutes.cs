@@ -23,7 +23,8 @@ internal sealed class KeyRoutes(
         Header("If-Match", "Compare-and-swap: the ETag that the key must still have, such as \"17\"; otherwise responds with 412.");
 
     private static readonly RestParameter Wait =
-        Number("wait", $"Delays the read until the key or prefix changes, but at most this many seconds, up to {ReadWait.MaxSeconds}.").Within(0, ReadWait.MaxSeconds);
+        Number("wait", $"Delays the read until the key or prefix changes, but at most this many seconds, up to {ReadWait.MaxSeconds}.")
+            .Within(0, ReadWait.MaxSeconds);
 
     private static readonly RestParameter After =
         Number("after", "With 'wait': the Etcd-Revision of the previous read. Any later change ends the wait. By default, the next one.").Within(0);
