@@ -70,7 +70,7 @@ internal sealed class MissingMemberSteps
 
         if (_silent is [{ } added] && RecoverySteps.OfUnstarted(_view, added, []).FirstOrDefault() is { } first)
         {
-            return "This member was added, and has never connected. Remove it, or start it with an empty data directory and "
+            return "This member was added, and has never connected. Remove it, or start it with "
                 + $"`{first.Command}`. Replace NAME with its name, and the dots with the usual flags of the other members.";
         }
 
