@@ -28,7 +28,7 @@ public sealed class MembersJourneyTests(ChromiumFixture chromium)
         ClusterMember added = cluster.AddPlace("n4");
         await page.GetByLabel("Peer URLs").FillAsync("not a url");
         await page.GetByRole(AriaRole.Button, new() { Name = "Add as learner" }).ClickAsync();
-        await Assertions.Expect(page.Locator(".plan [role=alert]")).ToContainTextAsync("Given member URLs are invalid");
+        await Assertions.Expect(page.Locator(".plan [role=alert]")).ToContainTextAsync("A peer URL needs http or https");
         await page.GetByLabel("Peer URLs").FillAsync(added.AdvertisedPeerUrl);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add as learner" }).ClickAsync();
         await Assertions.Expect(page.Locator(".command").First).ToContainTextAsync("--initial-cluster-state=existing");
