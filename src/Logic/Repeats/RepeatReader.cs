@@ -7,16 +7,26 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Logic.Repeats;
 
 /// <summary>Finds out what keeps changing in a key, by comparing its last versions. It reads them with the rights of the caller.</summary>
-public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService browser)
+public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService browser, TimeProvider time)
 {
     /// <summary>Values are read and decoded on request, so only for the first keys of a list.</summary>
-    public const int MaxKeys = 10;
+    private const int MaxKeys = 10;
 
     private const int MaxVersions = 8;
     private const int MinVersions = 2;
 
     /// <summary>More than <see cref="MinVersions"/> versions are read only up to this size.</summary>
     private const int MaxBytes = 512 << 10;
+
+    /// <summary>Each key may wait for the admission, and the counts are useful without the repeats.</summary>
+    private static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>The first keys of a list. It ends early if the caller's reads of them take too long.</summary>
+    public IEnumerable<BusyKey> FirstOf(IEnumerable<BusyKey> busiest)
+    {
+        long startedAt = time.GetTimestamp();
+        return busiest.Take(MaxKeys).TakeWhile(_ => time.GetElapsedTime(startedAt) < MaxTime);
+    }
 
     /// <summary>Returns null if no value of the key is left to read, or the caller may not read it.</summary>
     /// <exception cref="EtcdException">The cluster does not answer.</exception>

@@ -269,6 +269,42 @@ public sealed class ClientBuffersTests
         Assert.Equal(ValueBytes, _budget.Requests.UsedBytes);
     }
 
+    [Theory]
+    [InlineData(HttpBuffers.MaxUnannouncedBytes, false)]
+    [InlineData(HttpBuffers.MaxUnannouncedBytes + 1, true)]
+    public async Task A_large_body_of_a_stream_is_counted_before_its_first_byte_and_only_for_its_first_message(long bodyBytes, bool isCounted)
+    {
+        var pipe = new Pipe();
+        var options = new GatewayApiOptions { Memory = _memory };
+        using var reader = new JsonMessageReader(pipe.Reader, options, "one", bodyBytes);
+        Task first = reader.NextAsync<PutRequest>(Cancellation).AsTask();
+        Assert.Equal(isCounted ? options.MaxBodyBytes : 0, _budget.Requests.UsedBytes);
+
+        await pipe.Writer.WriteAsync("{}"u8.ToArray(), Cancellation);
+        await first.Soon();
+        Task second = reader.NextAsync<PutRequest>(Cancellation).AsTask();
+        Assert.Equal(0, _budget.Requests.UsedBytes);
+        await pipe.Writer.CompleteAsync();
+        await second.Soon();
+    }
+
+    [Theory]
+    [InlineData(ClientMemory.SmallBytes, false)]
+    [InlineData(ClientMemory.SmallBytes + 1, true)]
+    public async Task A_large_body_is_counted_before_its_first_byte(int bodyBytes, bool isCounted)
+    {
+        var pipe = new Pipe();
+        DefaultHttpContext http = new() { RequestServices = new ServiceCollection().AddSingleton(_memory).BuildServiceProvider() };
+        (http.Request.Body, http.Request.ContentLength) = (pipe.Reader.AsStream(), bodyBytes);
+        Task reading = HttpBuffers.ReadBodyAsync(http, maxBytes: 1 << 20, new CallContext { Peer = "one" }).AsTask();
+        Assert.Equal(isCounted ? bodyBytes : 0, _budget.Requests.UsedBytes);
+
+        await pipe.Writer.WriteAsync(new byte[bodyBytes], Cancellation);
+        await pipe.Writer.CompleteAsync();
+        await reading.Soon();
+        Assert.Equal(isCounted ? bodyBytes : 0, _budget.Requests.UsedBytes);
+    }
+
     [Fact]
     public async Task Stalled_batches_of_streams_do_not_block_large_reads_for_ever()
     {

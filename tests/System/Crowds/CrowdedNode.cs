@@ -30,8 +30,7 @@ internal static class CrowdedNode
         ["grows"] = static version => Utf8($"<r needle=\"{version}\"{string.Concat(Enumerable.Range(0, 150).Select(i => $" z{i}=\"\""))}/>"),
     };
 
-    /// <summary>Returns the stranger, the user of one folder, and a token of root.</summary>
-    public static async Task<(Visitor Stranger, Visitor User, string RootToken)> PrepareAsync(ServerNode node, HttpClient http)
+    public static async Task FillAsync(ServerNode node, HttpClient http)
     {
         using EtcdClient client = new(node.Ports.ClientUrl);
         async Task PutAsync(IEnumerable<(string Name, byte[] Value)> pairs, long lease = 0)
@@ -58,7 +57,12 @@ internal static class CrowdedNode
         {
             await PutAsync([(name, valueOf(version))]);
         }
+    }
 
+    /// <summary>Returns the stranger, the user of one folder, and a token of root.</summary>
+    public static async Task<(Visitor Stranger, Visitor User, string RootToken)> PrepareAsync(ServerNode node, HttpClient http)
+    {
+        await FillAsync(node, http);
         await PostAsync(http, "auth/role/add", new { name = "app" });
         await PostAsync(http, "auth/role/grant", new { name = "app", perm = new { permType = "READWRITE", key = Utf8(Folder), range_end = Utf8("app0") } });
         foreach (string name in (string[])["root", "app"])

@@ -101,9 +101,11 @@ internal static class RequestBody
 
 /// <summary>Reads JSON messages that follow each other, with or without white space between them.</summary>
 /// <param name="connection">Address and port of the client.</param>
-internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options, string connection) : IDisposable
+/// <param name="bodyBytes">The length of all messages, if the client has announced it.</param>
+internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions options, string connection, long? bodyBytes = null) : IDisposable
 {
     private readonly Lock _gate = new();
+    private bool _isLargeBodyUnread = bodyBytes > HttpBuffers.MaxUnannouncedBytes;
     private HeldBytes? _objects;
     private bool _isDisposed;
     private long _heldBytes;
@@ -159,6 +161,13 @@ internal sealed class JsonMessageReader(PipeReader reader, GatewayApiOptions opt
     private async ValueTask<T?> ReadMessageAsync<T>(CancellationToken cancellation)
         where T : class, IMessage<T>, new()
     {
+        // The first read answers "Expect: 100-continue". A client that is sending would get a refusal as a broken connection.
+        if (_isLargeBodyUnread)
+        {
+            _isLargeBodyUnread = false;
+            await AdmitAsync(cancellation);
+        }
+
         JsonMessageSplitter splitter = default;
         while (true)
         {

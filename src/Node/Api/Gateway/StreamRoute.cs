@@ -22,7 +22,7 @@ internal abstract class StreamRoute(RouteDescription description, GatewayApiOpti
         try
         {
             gatewayCall = GatewayCall.Open(http, GatewayCall.Gateway, stopping: stopping);
-            using var input = new JsonMessageReader(http.Request.BodyReader, options, gatewayCall.Context.Peer);
+            using var input = new JsonMessageReader(http.Request.BodyReader, options, gatewayCall.Context.Peer, http.Request.ContentLength);
             await RunAsync(new StreamExchange(http, input, output, gatewayCall.Context));
             await output.EndAsync();
         }

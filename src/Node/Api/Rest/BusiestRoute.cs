@@ -67,11 +67,11 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
 
     private async Task<List<Repeat?>> ReadRepeatsAsync(BusiestReport report, CallContext context)
     {
-        var reader = new RepeatReader(keys, browser);
+        var reader = new RepeatReader(keys, browser, TimeProvider.System);
         List<Repeat?> repeats = [];
         try
         {
-            foreach (BusyKey key in report.Keys.Take(RepeatReader.MaxKeys))
+            foreach (BusyKey key in reader.FirstOf(report.Keys))
             {
                 repeats.Add(key.IsCut ? null : await reader.ReadAsync(key.Key, context));
             }
