@@ -38,7 +38,7 @@ public sealed class BesideSearchesTests : ClusterTest
         }
 
         using CancellationTokenSource end = new();
-        Task crowd = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => SearchUntilAsync(http, end.Token)));
+        var crowd = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => SearchUntilAsync(http, end.Token)));
         await MemberMetrics.UntilAsync(member, Waiting, static waiting => waiting >= 50);
         Assert.True((await member.Client.PutAsync(Requests.Put("live/unmistakable", "v"), Patience.Long)).IsOk);
         await Eventually.TrueAsync("the new key on each page", () => Task.FromResult(updated.Count == pages.Count));

@@ -3,7 +3,6 @@ using Bunit;
 using WebEtcd.Dashboard.Pages.Storage;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
-using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Storage;
 
