@@ -42,7 +42,7 @@
   const isLeft = (field) => !done.has(field.dataset.draft) && field.form?.querySelector("form-draft")?.isChanged;
   const collect = () => [...document.querySelectorAll("[data-draft]")]
     .map((field) => ({ ...draftOf(field), left: isLeft(field), focused: field === lastField }));
-  // The user has not typed a quiet draft, so no message mentions it. It is the note about a lost action, or from earlier versions the position of a watch.
+  // The user has not typed a quiet draft, so no message mentions it. It is the note about a lost action.
   const isTyped = (item) => !item.quiet;
   const lossName = "lost-action";
   const lossDrafts = (kind) => (kind ? [{ name: lossName, text: kind, note: "", quiet: true }] : []);
@@ -58,18 +58,6 @@
   };
   const isDraft = (item) => typeof item?.name === "string" && typeof item.text === "string" && typeof item.note === "string";
 
-  // Earlier versions did not name the place of a new key or a transaction. Their draft for this address gets the name of its field.
-  function withPlace(item) {
-    const hasNoPlace = !item.left && /^(new:(key|value|note)|txn|txn:note)$/.test(item.name);
-    const field = hasNoPlace && document.querySelector(`${item.name === "txn" ? "[type=hidden]" : ""}[data-draft^="${item.name}"]`);
-    return field ? { ...item, name: field.dataset.draft } : item;
-  }
-
-  // Earlier versions put the drafts of a moving page here. They are not read, because any site can link to such an address.
-  if (location.hash.startsWith("#moved=")) {
-    history.replaceState(history.state, "", location.pathname + location.search);
-  }
-
   try {
     const kept = JSON.parse(sessionStorage.getItem(storageKey) ?? "null");
     sessionStorage.removeItem(storageKey);
@@ -77,7 +65,7 @@
     if (kept && (!kept.user || kept.user === user)) {
       const isHere = addressOf(String(kept.address)) === address();
       from = typeof kept.from === "string" ? kept.from : "";
-      drafts = Array.isArray(kept.drafts) ? kept.drafts.filter((item) => isDraft(item) && (isHere || item.left)).map(withPlace) : [];
+      drafts = Array.isArray(kept.drafts) ? kept.drafts.filter((item) => isDraft(item) && (isHere || item.left)) : [];
     }
   } catch { /* Without storage there are no drafts. */ }
 

@@ -107,7 +107,7 @@ internal static class PageRoutes
     [
         ("overview", "/ui"),
         ("metrics", "/ui/metrics"),
-        ("watch", "/ui/watch?scope=all&run=1"),
+        ("watch", "/ui/changes?as=text"),
         ("raft", "/ui/raft"),
         ("keys", "/ui/keys"),
     ];

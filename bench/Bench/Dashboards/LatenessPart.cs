@@ -87,7 +87,7 @@ internal static class LatenessPart
     private static string? NameOf(string route) =>
         route == KeysPage ? "Keys"
         : route == OverviewPage ? "Overview"
-        : route == ChangesPage || route.StartsWith("/ui/watch?", StringComparison.Ordinal) ? "Changes"
+        : route.StartsWith(ChangesPage, StringComparison.Ordinal) ? "Changes"
         : null;
 
     private static string Whole(double number) => FormattableString.Invariant($"{number:N0}");

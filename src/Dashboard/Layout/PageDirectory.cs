@@ -45,9 +45,9 @@ internal static class PageDirectory
         {
             Right = PageRight.Root,
         },
-        new(Cluster, "Elections", PageLinks.Elections, "elections", "leader term vote timeline raft candidates") { IsMinor = true },
-        new(Cluster, "Members", PageLinks.Members, "members", "add remove replacement promote learner quorum move leader") { IsMinor = true },
-        new(Cluster, "Playground", PageLinks.Playground, "playground", "kill pause restart cut slow traffic experiment lesson")
+        new(Cluster, "Elections", PageLinks.Cluster, "elections", "leader term vote timeline raft candidates") { IsMinor = true },
+        new(Cluster, "Members", PageLinks.Cluster, "members", "add remove replacement promote learner quorum move leader") { IsMinor = true },
+        new(Cluster, "Playground", PageLinks.Cluster, "playground", "kill pause restart cut slow traffic experiment lesson")
         {
             Needs = typeof(IPlaygroundService),
             IsMinor = true,

@@ -71,26 +71,6 @@ public sealed record ChangesAddress(string Prefix = "")
     /// <summary>The live changes of a key.</summary>
     public static ChangesAddress WatchOf(ReadOnlySpan<byte> key) => new() { Key = KeyText.Format(key) };
 
-    /// <summary>Reads an address of <see cref="PageLinks.Watch"/>.</summary>
-    public static ChangesAddress ParseWatch(string address)
-    {
-        var query = PageQuery.Of(address);
-        string key = query.Text("key", "");
-        ChangesAddress keys = query.Text("scope", "").ToUpperInvariant() switch
-        {
-            "ALL" => new ChangesAddress(),
-            "KEY" => new ChangesAddress { Key = key },
-            "RANGE" => new ChangesAddress { Key = key, End = query.Text("end", "") },
-            _ => new ChangesAddress(key),
-        };
-        return keys with
-        {
-            Since = query.Number("from", 0) is > 0 and var first ? first.ToString(CultureInfo.InvariantCulture) : "",
-            Kind = KindOf(query.Text("only", "")),
-            Format = query.Choice<ValueFormat>("as", null) ?? ValueFormat.Text,
-        };
-    }
-
     /// <summary>The query for the service; null with a problem when a key or a time is invalid.</summary>
     /// <param name="now">The current time; typed times are relative to it and in its time zone.</param>
     public ChangesQuery? ToQuery(int limit, DateTimeOffset now, out string? problem)

@@ -16,7 +16,6 @@ internal static class PageLinks
 
     public const string Root = "ui";
     public const string Cluster = "ui/cluster";
-    public const string Elections = "ui/elections";
     public const string Trace = "ui/trace";
     public const string Help = "ui/help";
 
@@ -33,8 +32,8 @@ internal static class PageLinks
     public const string Import = "ui/keys?import=1";
     public const string Export = "ui/keys?export=1";
 
-    /// <summary>The page Changes, with values. Its parameters are those of a watch.</summary>
-    public const string Watch = "ui/watch";
+    /// <summary>The Changes page, with values.</summary>
+    public const string Watch = "ui/changes?as=text";
 
     public const string Leases = "ui/leases";
     public const string Locks = "ui/leases?show=locks";
@@ -46,7 +45,6 @@ internal static class PageLinks
     /// <summary>A file, not a page.</summary>
     public const string Value = "ui/value";
 
-    public const string Members = "ui/members";
     public const string Follow = "ui/follow";
     public const string RaftLog = "ui/raft";
     public const string Watchers = "ui/watchers";
@@ -55,7 +53,6 @@ internal static class PageLinks
     public const string Copy = "ui/copy";
     public const string Changes = "ui/changes";
     public const string Restore = "ui/restore";
-    public const string Playground = "ui/playground";
     public const string Users = "ui/users";
     public const string Metrics = "ui/metrics";
 
@@ -70,9 +67,6 @@ internal static class PageLinks
     public const string Busiest = "ui/busiest";
     public const string SlowRequests = "ui/slow-requests";
     public const string Settings = "ui/settings";
-
-    /// <summary>Released addresses that lead to <see cref="Cluster"/>.</summary>
-    public static readonly IReadOnlyList<string> FormerClusterPages = [Elections, Members, Playground];
 
     /// <summary>Appends parameters to an address, and leaves out empty ones.</summary>
     public static string With(string page, params ReadOnlySpan<(string Name, string? Value)> parameters)
@@ -97,10 +91,6 @@ internal static class PageLinks
     /// <summary>Whether the browser shows this page, with any parameters.</summary>
     public static bool IsOpen(NavigationManager navigation, string page) =>
         navigation.ToBaseRelativePath(navigation.Uri).Split('?', '#')[0].TrimEnd('/').Equals(page, StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Whether the page Cluster is open, also under a former address.</summary>
-    public static bool IsClusterOpen(NavigationManager navigation) =>
-        FormerClusterPages.Append(Cluster).Any(page => IsOpen(navigation, page));
 
     // A query may contain slashes, and keys are easier to read with them.
     private static string Escape(string value) => Uri.EscapeDataString(value).Replace("%2F", "/", StringComparison.Ordinal);

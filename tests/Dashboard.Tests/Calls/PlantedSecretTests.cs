@@ -58,8 +58,8 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     [InlineData("/ui/copy?from=/app/&to=/other/", ".brief", 5)]
     [InlineData("/ui/restore?asof=6", ".brief", 5)]
     [InlineData("/ui/restore?undo=7", ".brief", 1)]
-    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1", ".change__value", 10)]
-    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1&as=hex", ".change__value", 10)]
+    [InlineData("/ui/changes?since=2&as=text", ".change__value", 10)]
+    [InlineData("/ui/changes?since=2&as=hex", ".change__value", 10)]
     [InlineData("/ui/leases?show=locks", ".place__value", 5)]
     public void Views_of_values_show_no_secret(string address, string selector, int count)
     {
@@ -72,7 +72,7 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     [InlineData("/ui/keys?prefix=/app/")]
     [InlineData("/ui/keys?find=password&in=values")]
     [InlineData("/ui/changes")]
-    [InlineData("/ui/watch?scope=all&from=2&prev=1&run=1")]
+    [InlineData("/ui/changes?since=2&as=text")]
     public async Task The_switch_shows_the_secrets_of_a_list_and_hides_them_again(string address)
     {
         IRenderedComponent<DynamicComponent> page = Open(address);

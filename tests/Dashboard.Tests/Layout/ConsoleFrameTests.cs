@@ -27,7 +27,7 @@ public sealed class ConsoleFrameTests
     [InlineData("ui/?x=1", "ConsoleOverview")]
     [InlineData("UI/St%6Frage", "ConsoleSpace")]
     [InlineData("ui/keys?prefix=/ui/raft", "KeysPage")]
-    [InlineData("ui/watch?key=/a/", "KeysPage")]
+    [InlineData("ui/changes?prefix=/a/&as=text", "KeysPage")]
     [InlineData("ui/r%61ft/", "NotFound")]
     [InlineData("ui/txn", "NotFound")]
     [InlineData("ui/copy", "NotFound")]

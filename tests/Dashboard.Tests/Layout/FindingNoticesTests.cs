@@ -53,7 +53,7 @@ public sealed class FindingNoticesTests : IAsyncDisposable
         NavigationManager navigation = _context.Services.GetRequiredService<NavigationManager>();
         navigation.NavigateTo("/ui?events=all");
         Wait(notices, () => Assert.Empty(notices.FindAll(".news__item")));
-        navigation.NavigateTo("/ui/watch");
+        navigation.NavigateTo("/ui/changes?as=text");
         notices.Render();
         Assert.Empty(notices.FindAll(".news__item"));
     }

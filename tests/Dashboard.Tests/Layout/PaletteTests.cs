@@ -100,10 +100,10 @@ public sealed class PaletteTests : IAsyncDisposable
     {
         IRenderedComponent<CommandPalette> palette = Open("");
         Navigation.NavigateTo("/ui/keys?prefix=/a/&key=/a/k");
-        Navigation.NavigateTo("/ui/elections?term=4");
-        Navigation.NavigateTo("/ui/members");
+        Navigation.NavigateTo("/ui/cluster?term=4");
+        Navigation.NavigateTo("/ui/storage");
         palette.Find("#palette-input").Focus();
-        Assert.Equal(["Elections · 4", "Keys · /a/k"], Titles(palette, "Recent").Take(2));
+        Assert.Equal(["Cluster · 4", "Keys · /a/k"], Titles(palette, "Recent").Take(2));
     }
 
     [Fact]
@@ -149,7 +149,7 @@ public sealed class PaletteTests : IAsyncDisposable
         _context.Store.Put("/services/payment", "v");
         IRenderedComponent<CommandPalette> palette = Open("");
         Navigation.NavigateTo("/ui/changes?contains=payment");
-        Navigation.NavigateTo("/ui/members");
+        Navigation.NavigateTo("/ui/storage");
         palette.Find("#palette-input").Input("payment");
         palette.WaitForAssertion(() => Assert.Equal("/services/payment", palette.Find("[aria-selected=true] .palette__title").TextContent), DashboardContext.Patience);
         Assert.Equal("Changes · payment", palette.FindAll(".palette__title")[^1].TextContent);

@@ -56,9 +56,9 @@ public sealed class SavedViewsTests : IAsyncDisposable
             new SavedView("Elsewhere", "https://example.invalid/ui/keys"),
             new SavedView("A script", "javascript:alert(1)"),
             new SavedView("A file", "ui/backup"),
-            new SavedView("No playground here", "ui/playground"),
+            new SavedView("No standby here", "ui/follow"),
             new SavedView("Too long", "ui/keys?prefix=" + new string('a', 5000)),
-            new SavedView("", "ui/watch"),
+            new SavedView("", "ui/changes?as=text"),
             new SavedView(null!, null!));
         SavedViews views = _context.Services.GetRequiredService<SavedViews>();
         await views.LoadAsync();

@@ -41,20 +41,6 @@ public sealed class AddressTests
         Assert.Equal([0x00], KeyRange.EndOfPrefix([0xff, 0xff]));
     }
 
-    [Theory]
-    [InlineData("", "as=text")]
-    [InlineData("?key=/a/&run=1", "prefix=/a/&as=text")]
-    [InlineData("?scope=prefix&key=/a/&from=7&prev=1&run=1", "prefix=/a/&since=7&as=text")]
-    [InlineData("?scope=Key&key=/a&end=/b&only=delete&as=hex", "key=/a&kind=delete&as=hex")]
-    [InlineData("?scope=range&key=/a&end=/b&only=put&as=json&run=1", "key=/a&end=/b&kind=put&as=json")]
-    [InlineData("?scope=all&key=/a&from=x&only=x", "as=text")]
-    public void An_address_of_a_watch_is_one_of_Changes(string watch, string changes)
-    {
-        var address = ChangesAddress.ParseWatch("ui/watch" + watch);
-        Assert.Equal("ui/changes?" + changes, address.Link);
-        Assert.Equal(address, ChangesAddress.Parse(address.Link));
-    }
-
     [Fact]
     public void A_link_contains_only_set_parameters_and_reads_back()
     {

@@ -28,7 +28,7 @@ public sealed class AddressedPageTests
         await router.InvokeAsync(() => navigation.NavigateTo("ui/diff?prefix=/b"));
         Assert.Equal("/b", router.Find("input[name=diff-prefix]").GetAttribute("value"));
 
-        await router.InvokeAsync(() => navigation.NavigateTo("ui/watch?key=/c"));
+        await router.InvokeAsync(() => navigation.NavigateTo("ui/changes?prefix=/c&as=text"));
         Assert.Equal("prefix: /c", router.Find(".chip-field__term").TextContent);
     }
 }

@@ -31,7 +31,7 @@ public sealed class KubernetesPagesTests : IAsyncDisposable
     [Fact]
     public void Watch_shows_objects_and_the_field_that_changed()
     {
-        IRenderedComponent<ChangesPage> page = _context.Open<ChangesPage>("/ui/watch?key=/kube/&from=3&prev=1&run=1");
+        IRenderedComponent<ChangesPage> page = _context.Open<ChangesPage>("/ui/changes?prefix=/kube/&since=3&as=text");
         page.WaitForElement(".change__value", DashboardContext.Patience);
         Assert.Equal("ConfigMap shop/sync\ndata:\n  last-sync: \"2026-12-26T06:16:21.003Z\"", page.Find(".change__value").TextContent.Trim());
         Assert.Equal("last-sync: \"2026-12-26T06:16:19.049Z\"", page.Find(".brief del").TextContent);

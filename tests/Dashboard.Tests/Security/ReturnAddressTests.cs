@@ -9,7 +9,7 @@ public sealed class ReturnAddressTests
     [InlineData("/ui/keys")]
     [InlineData("/ui/keys?prefix=/app/&key=%5Cxff")]
     [InlineData("/ui?show=table")]
-    [InlineData("/ui/watch?to=//evil.example")]
+    [InlineData("/ui/changes?to=//evil.example")]
     public void Addresses_of_pages_are_accepted_unchanged(string address) => Assert.Equal(address, ReturnAddress.Of(address));
 
     [Theory]

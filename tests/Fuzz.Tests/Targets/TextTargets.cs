@@ -87,7 +87,6 @@ internal static class TextTargets
         RequireStableLink(address, BusiestAddress.Parse, page => page.Link);
         RequireStableLink(address, WatchersAddress.Parse, page => page.Link);
         RequireStableLink(address, QueuesAddress.Parse, page => page?.Link ?? "");
-        ChangesAddress.ParseWatch(address);
         Assert.StartsWith("/ui", ReturnAddress.Of(address) ?? "/ui", StringComparison.Ordinal);
 
         // These pages get their parameters one by one.

@@ -21,7 +21,7 @@ public sealed class ConsoleTests : IDisposable
     private static readonly string[] ClosedPaths =
     [
         "/api/v1/keys/k", "/v3/kv/range", "/hubs/cluster", "/metrics", "/health", "/swagger/index.html", "/ui/backup", "/ui/logs.txt",
-        "/ui/metrics.csv", "/ui/elections", "/ui/RAFT/", "/ui/members", "/ui/users", "/ui/settings", "/ui/follow", "/ui/help",
+        "/ui/metrics.csv", "/ui/cluster", "/ui/RAFT/", "/ui/users", "/ui/settings", "/ui/follow", "/ui/help",
         "/ui/copy", "/ui/restore",
     ];
 

@@ -80,12 +80,11 @@ internal static class HttpCases
 
     /// <summary>The page for unknown addresses stands for the endpoints below <c>/ui</c> that are no pages.</summary>
     public static Dictionary<string, CrowdRequest[]> Pages { get; } = new(
-        "txn storage watchers settings metrics trace users slow-requests follow logs raft help cluster elections members playground leases copy"
+        "txn storage watchers settings metrics trace users slow-requests follow logs raft help cluster leases copy"
             .Split(' ').ToDictionary(static name => "/ui/" + name, static name => (CrowdRequest[])[Page("/" + name)]))
     {
         ["/ui"] = [Page("")],
-        ["/ui/changes"] = [Page("/changes?prefix=app/")],
-        ["/ui/watch"] = [Page("/watch?key=app/hard/flags")],
+        ["/ui/changes"] = [Page("/changes?prefix=app/"), Page("/changes?prefix=app/hard/flags&as=text")],
         ["/ui/busiest"] = [Page("/busiest?prefix=app/hard/&period=1h")],
         ["/ui/diff"] = [Page("/diff?prefix=app/hard/&from=70")],
         ["/ui/restore"] = [Page("/restore?prefix=app/hard/&asof=70")],

@@ -177,18 +177,6 @@ public sealed class ElectionsTests
         Assert.Equal(100, PercentOf("x") + PercentOf("width"), tolerance: 0.1);
     }
 
-    [Theory]
-    [Trait(Gate.Trait, Gate.Only)]
-    [InlineData("/ui/elections?term=1&span=5m", "/ui/cluster?term=1&span=5m")]
-    [InlineData("/ui/members?do=remove&member=2", "/ui/cluster?do=remove&member=2")]
-    [InlineData("/ui/playground", "/ui/cluster")]
-    public async Task Released_addresses_lead_to_the_page(string released, string current)
-    {
-        await using DashboardContext context = Killed();
-        context.Open<ClusterPage>(released);
-        Assert.EndsWith(current, context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task An_election_after_a_lost_quorum_is_dated_by_its_winning_round()
     {

@@ -145,7 +145,7 @@ public sealed class AdministrationJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator(".safety")).ToContainTextAsync("This dashboard is read-only (--ui=read-only)");
         await Expect(page.GetByRole(AriaRole.Button, new() { Name = "Edit" })).ToBeDisabledAsync();
         await Expect(page.KeyAction("Delete key…")).ToBeDisabledAsync();
-        foreach (string path in new[] { "/ui/keys?prefix=/secret/&key=/secret/a", "/ui/keys?prefix=/secret/&key=/secret/a&versions=all", "/ui/watch?scope=all&from=1&prev=1&run=1" })
+        foreach (string path in new[] { "/ui/keys?prefix=/secret/&key=/secret/a", "/ui/keys?prefix=/secret/&key=/secret/a&versions=all", "/ui/changes?since=1&as=text" })
         {
             await window.GoAsync(path);
             await Expect(page.Locator("main")).ToContainTextAsync("masked");

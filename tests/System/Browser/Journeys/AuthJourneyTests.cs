@@ -126,9 +126,9 @@ public sealed class AuthJourneyTests(ChromiumFixture chromium)
     private static async Task WatchAsync(Window alice)
     {
         IPage page = alice.Page;
-        await alice.GoAsync("/ui/watch?scope=prefix&key=/app/&from=1&run=1");
+        await alice.GoAsync("/ui/changes?prefix=/app/&since=1&as=text");
         await Expect(page.Locator(".changes")).ToContainTextAsync("by alice");
-        await alice.GoAsync("/ui/watch?scope=all&from=1&run=1");
+        await alice.GoAsync("/ui/changes?since=1&as=text");
         await Expect(page.Locator("main")).ToContainTextAsync("by alice");
         await Expect(page.Locator("main")).Not.ToContainTextAsync("hidden");
     }

@@ -64,7 +64,7 @@ public sealed class ClusterJourneyTests(ChromiumFixture chromium)
 
         // The other node shows the same.
         await using Window second = await chromium.OpenAsync(new Uri(others[1].Ports.ClientUrl), scheme: ColorScheme.Dark);
-        await second.GoAsync("/ui/elections");
+        await second.GoAsync("/ui/cluster");
         await Assertions.Expect(second.Page).ToHaveURLAsync($"{others[1].Ports.ClientUrl.TrimEnd('/')}/ui/cluster");
         await Assertions.Expect(second.Page.Locator("#episode-title")).ToContainTextAsync($"{next} became leader in term");
         await Assertions.Expect(second.Page.Locator(".episode__facts")).ToContainTextAsync($"the process of {leader} ended");

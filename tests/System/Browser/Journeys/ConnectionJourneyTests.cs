@@ -98,7 +98,7 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
         await using RemoteNode keys = new(new Uri(node.Ports.ClientUrl));
         await using Window window = await chromium.OpenAsync(keys.Address);
         ILocator newest = window.Page.Locator(".change__value").First;
-        await window.GoAsync("/ui/watch");
+        await window.GoAsync("/ui/changes?as=text");
         await SetHiddenAsync(true);
 
         // The node handles the messages of a page in order, so it has the visibility after these clicks.
@@ -139,7 +139,7 @@ public sealed class ConnectionJourneyTests(ChromiumFixture chromium)
         await using Window window = await chromium.OpenAsync(node.Address);
         window.Expect([.. Complaints.NodeGone, "net::ERR_INTERNET_DISCONNECTED"]);
         IPage page = window.Page;
-        await window.GoAsync("/ui/watch?key=/a/&run=1");
+        await window.GoAsync("/ui/changes?prefix=/a/&as=text");
         await Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await node.PutAsync("/a/k", "before");
         await Expect(page.Locator(".change__value")).ToHaveTextAsync(["before"]);

@@ -60,7 +60,7 @@ public sealed partial class ConsoleJourneyTests(ChromiumFixture chromium)
         await Expect(page.Locator("[data-leader]")).ToContainTextAsync($"{second.Name} is leader");
         await Expect(page.Locator(".problem__title")).ToHaveTextAsync([$"No answer from {first.Name}"]);
         await window.AssertCleanInBothThemesAsync("the overview of a console");
-        await window.GoAsync("ui/watch");
+        await window.GoAsync("ui/changes?as=text");
         await page.Locator("input[name=changes-search]").FillAsync("/registry/");
         await page.Keyboard.PressAsync("Enter");
         await Expect(page.Locator(".live")).ToHaveTextAsync("Live");

@@ -19,7 +19,7 @@ public sealed class FrameJourneyTests(ChromiumFixture chromium)
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Dark" }).ClickAsync();
         string dark = await GroundAsync(window);
         Assert.NotEqual(light, dark);
-        await window.GoAsync("/ui/watch");
+        await window.GoAsync("/ui/changes?as=text");
         Assert.Equal(dark, await GroundAsync(window));
         Assert.Equal("true", await window.Page.GetByRole(AriaRole.Button, new() { Name = "Dark" }).GetAttributeAsync("aria-pressed"));
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Auto" }).ClickAsync();

@@ -18,7 +18,7 @@ public sealed class HardValueJourneyTests(ChromiumFixture chromium)
     private static readonly string[] Flags = ["--memory-limit=256MiB", "--bcrypt-cost=4"];
 
     /// <summary>These show the newest changes, so they are opened after each value.</summary>
-    private static readonly string[] Lists = ["/ui", "/ui/changes?prefix=app/NAME/", "/ui/watch?key=app/NAME/&from=1", "/ui/keys?prefix=app/NAME/"];
+    private static readonly string[] Lists = ["/ui", "/ui/changes?prefix=app/NAME/", "/ui/changes?prefix=app/NAME/&since=1&as=text", "/ui/keys?prefix=app/NAME/"];
 
     private static readonly string[] Routes = ["/api/v1/search/app/NAME/?text=needle", "/api/v1/busiest/app/NAME/"];
 

@@ -32,7 +32,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("keys-new", "/ui/keys?prefix=/config/&new=1"),
         ("changes", "/ui/changes"),
         ("changes-chips", "/ui/changes?prefix=/registry/pods/default/a-name-that-is-longer-than-a-phone-is-wide&since=1h&user=ann&kind=put"),
-        ("watch-live", "/ui/watch?scope=all&from=1&run=1&prev=1"),
+        ("watch-live", "/ui/changes?since=1&as=text"),
         ("missing", "/ui/nothing/here"),
     ];
 
@@ -47,7 +47,7 @@ public sealed class LayoutTests(ChromiumFixture chromium)
         ("real-keys-patroni", "/ui/keys?prefix=/service/pg-main/members/&key=" + RegistryData.PatroniMember),
         ("real-search", "/ui/keys?find=eu-west"),
         ("real-leases", "/ui/leases"),
-        ("real-watch-live", "/ui/watch?scope=prefix&key=/registry/leases/&from=1&run=1&prev=1"),
+        ("real-watch-live", "/ui/changes?prefix=/registry/leases/&since=1&as=text"),
     ];
 
     private static readonly (string Name, string Path)[] Upkeep =

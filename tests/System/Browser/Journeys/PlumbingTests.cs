@@ -23,7 +23,7 @@ public sealed partial class PlumbingTests
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await node.PutAsync("/xss", "<script>alert(1)</script>");
         using HttpClient http = Client(node);
-        foreach (string path in new[] { "/ui", "/ui/keys?prefix=/&key=/xss", "/ui/watch" })
+        foreach (string path in new[] { "/ui", "/ui/keys?prefix=/&key=/xss", "/ui/changes?as=text" })
         {
             using HttpResponseMessage answer = await http.GetAsync(path, TestContext.Current.CancellationToken);
             string policy = Assert.Single(answer.Headers.GetValues("Content-Security-Policy"));

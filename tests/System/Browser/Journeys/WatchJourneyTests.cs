@@ -36,7 +36,7 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
-        await window.GoAsync("/ui/watch");
+        await window.GoAsync("/ui/changes?as=text");
         await page.Locator("input[name=changes-search]").FillAsync(_folder);
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(page.Locator(".empty")).ToContainTextAsync(_folder);
@@ -71,7 +71,7 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
-        await window.GoAsync($"/ui/watch?scope=prefix&key={_folder}&run=1");
+        await window.GoAsync($"/ui/changes?prefix={_folder}&as=text");
         await Assertions.Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         List<double> asked = [];
         List<double> acknowledged = [];
@@ -100,7 +100,7 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await using Window window = await chromium.OpenAsync(node.Address);
         IPage page = window.Page;
-        await window.GoAsync($"/ui/watch?scope=prefix&key={_folder}&run=1");
+        await window.GoAsync($"/ui/changes?prefix={_folder}&as=text");
         await Assertions.Expect(page.Locator(".live")).ToHaveTextAsync("Live");
         await page.GetByRole(AriaRole.Button, new() { Name = "Pause" }).ClickAsync();
         await Assertions.Expect(page.Locator(".live")).ToHaveTextAsync("Paused");
@@ -116,7 +116,7 @@ public sealed class WatchJourneyTests(ChromiumFixture chromium)
     {
         await using INodeUnderTest node = await NodesUnderTest.StartAsync();
         await using Window window = await chromium.OpenAsync(node.Address);
-        await window.GoAsync($"/ui/watch?scope=prefix&key={_folder}&run=1");
+        await window.GoAsync($"/ui/changes?prefix={_folder}&as=text");
         await Assertions.Expect(window.Page.Locator(".live")).ToHaveTextAsync("Live");
         for (int i = 0; i < 130; i++)
         {

@@ -13,7 +13,7 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
     private static readonly string[] Elsewhere =
     [
         "/ui/keys?prefix=/other/", "/ui/keys?prefix=/other/&rev=100", "/ui/keys?rev=100", "/ui/keys?contains=br",
-        "/ui/watch?scope=all&from=1&run=1", "/ui/watch?scope=prefix&key=/other/&from=1&run=1",
+        "/ui/changes?since=1&as=text", "/ui/changes?prefix=/other/&since=1&as=text",
         "/ui/diff?from=2", "/ui/diff?prefix=/other/&from=2", "/ui/copy?from=/other/&to=/app/b/", "/ui/copy?from=/app/&to=/other/",
         "/ui/leases?find=/other/", "/ui/leases?find=/", "/ui/leases?order=soonest",
         "/ui/raft?at=20", "/ui/users?show=check&name=alice&kind=prefix&key=/other/", "/ui/users?show=roles",
@@ -25,7 +25,7 @@ public sealed class LimitedUserViewTests(ChromiumFixture chromium)
         await using LimitedUser user = await LimitedUser.StartAsync(chromium);
         await using (Window root = await user.SignInAsync("root"))
         {
-            foreach (string address in new[] { "/ui/keys?prefix=/other/", "/ui/raft", "/ui/leases", "/ui/diff?from=2", "/ui/watch?scope=all&from=1&run=1" })
+            foreach (string address in new[] { "/ui/keys?prefix=/other/", "/ui/raft", "/ui/leases", "/ui/diff?from=2", "/ui/changes?since=1&as=text" })
             {
                 await root.GoAsync(address);
                 await Expect(root.Page.Locator("main")).ToContainTextAsync("zebra");

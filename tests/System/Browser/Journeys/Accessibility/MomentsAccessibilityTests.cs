@@ -33,7 +33,7 @@ public sealed class MomentsAccessibilityTests(ChromiumFixture chromium)
         await page.Locator("dialog[open]").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("turning authentication on");
         node.Store.Compact(3);
-        await window.GoAsync("/ui/watch?scope=key&key=k&from=1&run=1");
+        await window.GoAsync("/ui/changes?key=k&since=1&as=text");
         await page.GetByText("Changes may be missing.").WaitForAsync();
         await window.AssertCleanInBothThemesAsync("a watch of what is compacted");
     }

@@ -13,14 +13,12 @@ internal static class PagesUnderTest
             Observing = ["", "?member=infra2", "?do=add-voter"],
             Filled = ["?term=2&span=5m", "?term=99", "?do=remove&member=2", "?do=move-leader&member=3", "?do=promote&member=99"],
         },
-        new("/ui/elections") { Observing = [""] },
-        new("/ui/members") { Observing = [""] },
         new("/ui/trace") { Observing = [""] },
         new("/ui/raft") { Asking = [""], Filled = ["?at=1010", "?at=7"] },
         new("/ui/storage") { Observing = [""], Asking = ["?hash=3", "?space=/"] },
         new("/ui/watchers") { Asking = [""], Filled = ["?find=nothing"] },
         new("/ui/follow") { Observing = [""] },
-        new("/ui/playground") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut", "?lesson=snapshot", "?lesson=outrun"] },
+        new("/ui/cluster") { OnlyInPlayground = true, Observing = [""], Filled = ["?member=infra1&lesson=cut", "?lesson=snapshot", "?lesson=outrun"] },
         new("/ui/keys")
         {
             Asking = ["", "?new=1", "?key=none", "?key=none&versions=all", "?rev=1"],
@@ -39,7 +37,6 @@ internal static class PagesUnderTest
                 "?prefix=/conf",
             ],
         },
-        new("/ui/watch") { Asking = [""], Filled = ["?scope=range&key=a&end=b&run=1"] },
         new("/ui/txn")
         {
             Observing = [""],
@@ -47,7 +44,12 @@ internal static class PagesUnderTest
         },
         new("/ui/leases") { Asking = ["", "?new=1", "?show=locks"], Filled = ["?order=soonest", "?find=none"] },
         new("/ui/diff") { Observing = [""], Asking = ["?prefix=/config/&from=1"], Filled = ["?prefix=/config/&from=2", "?from=9999"] },
-        new("/ui/changes") { Observing = ["?since=soon"], Asking = [""], Filled = ["?prefix=/config/&user=ann", "?open=3.0", "?kind=delete&way=grpc"] },
+        new("/ui/changes")
+        {
+            Observing = ["?since=soon"],
+            Asking = ["", "?as=text"],
+            Filled = ["?prefix=/config/&user=ann", "?open=3.0", "?kind=delete&way=grpc", "?key=a&end=b&as=text"],
+        },
         new("/ui/restore") { Observing = ["", "?asof=soon"], Filled = ["?prefix=/config/&asof=3", "?undo=4"] },
         new("/ui/copy") { Observing = ["", "?from=/config/&to=/config/app/"], Asking = ["?from=/config/&to=/settings/"] },
         new("/ui/users")
@@ -79,7 +81,7 @@ internal sealed record PageUnderTest(string Link)
     /// <summary>Views that are only checked with data.</summary>
     public string[] Filled { get; init; } = [];
 
-    /// <summary>The page exists only in a playground.</summary>
+    /// <summary>These views exist only in a playground.</summary>
     public bool OnlyInPlayground { get; init; }
 
     /// <summary>The browser reports status 404 for this address.</summary>

@@ -26,7 +26,7 @@ public sealed class PagesUnderTestTests
         string[] routes = [.. typeof(DashboardEndpoints).Assembly.GetTypes().SelectMany(type => type.GetCustomAttributes<RouteAttribute>()).Select(route => route.Template)];
         Assert.Contains(CatchAll, routes);
         string[] pages = [.. routes.Where(route => route != CatchAll).Order(StringComparer.Ordinal)];
-        Assert.Equal(pages, PagesUnderTest.All.Where(page => !page.IsMissing).Select(page => page.Link).Order(StringComparer.Ordinal));
+        Assert.Equal(pages, PagesUnderTest.All.Where(page => !page.IsMissing).Select(page => page.Link).Distinct().Order(StringComparer.Ordinal));
         Assert.Equal(pages, PageDirectory.Of(new Everything()).Select(PathOf).Distinct().Order(StringComparer.Ordinal));
     }
 

@@ -10,7 +10,7 @@ public sealed class RealNodeAccessibilityTests(ChromiumFixture chromium)
     private static readonly string[] Filled =
     [
         "/ui/keys?prefix=/registry/masterleases/&key=" + RegistryData.LeasedKey,
-        "/ui/watch?scope=prefix&key=/registry/leases/&from=1&prev=1&run=1",
+        "/ui/changes?prefix=/registry/leases/&since=1&as=text",
     ];
 
     [Fact]

@@ -182,21 +182,6 @@ public sealed class DraftJourneyTests(ChromiumFixture chromium)
         await Expect(kept).ToHaveValueAsync("then put t typed");
     }
 
-    [Fact]
-    public async Task The_draft_of_an_earlier_version_returns_at_its_address()
-    {
-        await using RealNode node = await RealNode.StartAsync();
-        await using Window window = await chromium.OpenAsync(node.Address);
-        await window.Page.AddInitScriptAsync("""
-            sessionStorage.setItem("webetcd-drafts", JSON.stringify({
-              address: location.pathname + location.search,
-              drafts: [{ name: "new:key", text: "prod/a", note: "" }, { name: "new:value", text: "typed", note: "" }],
-            }));
-            """);
-        await window.GoAsync("/ui/keys?prefix=prod/&new=1");
-        await Expect(window.Page.Locator("textarea[name=value]")).ToHaveValueAsync("typed");
-    }
-
     private static async Task ExpireAsync(CutPage tab)
     {
         await tab.Page.Locator("[name=expiry]").SelectOptionAsync("Expire");
