@@ -29,7 +29,12 @@ public sealed class BesideSearchesTests : ClusterTest
         HttpResponseMessage[] ordinary = await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => http.GetAsync("/api/v1/search/app/small/?text=needle")));
         Assert.All(ordinary, response => Assert.Equal(HttpStatusCode.OK, response.StatusCode));
 
-        Assert.True((await member.Client.PutAsync(Requests.Put("live/first", "v"), Patience.Long)).IsOk);
+        // The Overview shows ordinary changes, as the other pages do.
+        for (int i = 0; i < 12; i++)
+        {
+            Assert.True((await member.Client.PutAsync(Requests.Put($"live/{i}", "v"), Patience.Long)).IsOk);
+        }
+
         await using OpenPages pages = await OpenPages.OpenAsync(http, 20, ["/ui", "/ui/changes?prefix=live/", "/ui/keys?prefix=live/"], compressed: true);
         ConcurrentDictionary<OpenPage, bool> updated = [];
         foreach (OpenPage page in pages.All)
