@@ -9,5 +9,5 @@ using System.Diagnostics.CodeAnalysis;
 [assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:WebEtcd.Node.Monitors.AnswerRules", Justification = "A short body")]
 [assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:WebEtcd.Node.Monitors.ReceiverAddress", Justification = "A flag")]
 [assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:WebEtcd.Node.Options.ConfigFileAdvice", Justification = "An own message")]
-[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:WebEtcd.Node.Following.EtcdSource", Justification = "The source's limits")]
+[assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:WebEtcd.Node.Standby.EtcdSource", Justification = "The source's limits")]
 [assembly: SuppressMessage("ApiDesign", "RS0030", Scope = "type", Target = "~T:WebEtcd.Node.Restores.EtcdutlLog", Justification = "An own message")]

@@ -11,8 +11,8 @@ public sealed partial class AdviceTests
         // They ask for a backup first.
         ("Cli/TakeOverCommand.cs", "empty data directories"),
         ("Dashboard/Pages/Follow/FollowPage.razor", "empty data directories"),
-        ("Node/Following/FollowFindings.cs", "empty data directories"),
-        ("Node/Following/FollowFindings.cs", "empty data directories"),
+        ("Node/Standby/FollowFindings.cs", "empty data directories"),
+        ("Node/Standby/FollowFindings.cs", "empty data directories"),
 
         // They are about a new member, or one whose disk is lost.
         ("Dashboard/Pages/Follow/FollowPage.razor", "empty data directory"),

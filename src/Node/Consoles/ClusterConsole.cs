@@ -1,5 +1,5 @@
-using WebEtcd.Node.Following;
 using WebEtcd.Node.Hosting;
+using WebEtcd.Node.Standby;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 

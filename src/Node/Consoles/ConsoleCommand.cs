@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using WebEtcd.Cli;
-using WebEtcd.Node.Following;
+using WebEtcd.Node.Standby;
 using WebEtcd.Shared.Services;
 using WebEtcd.Storage;
 

@@ -1,5 +1,5 @@
-using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Standby;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;

@@ -1,10 +1,10 @@
 using WebEtcd.Node.Api.Grpc;
-using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Locks;
 using WebEtcd.Node.Services.Watches;
+using WebEtcd.Node.Standby;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;

@@ -1,9 +1,9 @@
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Following;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Ranges;
+using WebEtcd.Node.Standby;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;

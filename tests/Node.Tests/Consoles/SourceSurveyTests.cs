@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using WebEtcd.Node.Consoles;
-using WebEtcd.Node.Following;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Tests.Following;
+using WebEtcd.Node.Standby;
+using WebEtcd.Node.Tests.Standby;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
-using WebEtcd.Node.Following;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Standby;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

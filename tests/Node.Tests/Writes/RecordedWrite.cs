@@ -1,6 +1,6 @@
 using Grpc.Core;
 using Grpc.Net.Client;
-using WebEtcd.Node.Following;
+using WebEtcd.Node.Standby;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
 

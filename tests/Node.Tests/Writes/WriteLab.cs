@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
-using WebEtcd.Node.Following;
+using WebEtcd.Node.Standby;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.StateMachine;

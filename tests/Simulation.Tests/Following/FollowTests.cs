@@ -1,8 +1,8 @@
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.World;
 using WebEtcd.Testing;
-using LargeRevisionException = WebEtcd.Node.Following.LargeRevisionException;
-using SourceChanges = WebEtcd.Node.Following.SourceChanges;
+using LargeRevisionException = WebEtcd.Node.Standby.LargeRevisionException;
+using SourceChanges = WebEtcd.Node.Standby.SourceChanges;
 
 namespace WebEtcd.Simulation.Tests.Following;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Backups.Jobs;
-using WebEtcd.Node.Following;
+using WebEtcd.Node.Standby;
 using WebEtcd.Node.Tests.Http2;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
