@@ -1,6 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Joining;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;

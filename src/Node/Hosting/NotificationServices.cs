@@ -1,5 +1,5 @@
 using WebEtcd.Node.Joining;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Startup;

@@ -3,7 +3,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Damage;
 using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Joining;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Peers;

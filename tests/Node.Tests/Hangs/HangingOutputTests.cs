@@ -6,7 +6,7 @@ using Serilog.Core;
 using Serilog.Events;
 using WebEtcd.Node.Audit;
 using WebEtcd.Node.Logs;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Audit;
 using WebEtcd.Node.Tests.Consensus;

@@ -10,7 +10,7 @@ using Swashbuckle.AspNetCore.Swagger;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Api.Rest.Routing;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;

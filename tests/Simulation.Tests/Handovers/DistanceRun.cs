@@ -1,4 +1,4 @@
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Services;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;

@@ -1,5 +1,5 @@
 using WebEtcd.Logic.Elections;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;

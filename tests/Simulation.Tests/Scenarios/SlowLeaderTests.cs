@@ -1,4 +1,4 @@
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Simulation.Tests.Clients;

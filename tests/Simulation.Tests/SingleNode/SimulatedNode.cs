@@ -2,7 +2,6 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Monitors;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Startup;

@@ -1,5 +1,5 @@
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Peers;

@@ -1,6 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Raft;
 using WebEtcd.Simulation.Tests.Checks;

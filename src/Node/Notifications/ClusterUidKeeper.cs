@@ -6,7 +6,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Notifications;
 
 /// <summary>
 /// Keeps the UID, which tells this cluster's alerts from those of all others. Names and etcd's cluster ID repeat with the same flags.

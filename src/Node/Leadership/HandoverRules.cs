@@ -1,7 +1,7 @@
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Leadership;
 
 /// <summary>
 /// Decides whether a leader hands over by itself, and to which voter. Pure: <see cref="LeaderHandover"/> brings the facts and keeps the memory.

@@ -2,7 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Leadership;
 
 /// <summary>
 /// Decides whether a leader that does not commit in time resigns. Pure: <see cref="LeaderHandover"/> brings the facts

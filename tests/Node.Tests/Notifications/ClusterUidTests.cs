@@ -1,11 +1,11 @@
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Membership;
 using WebEtcd.Shared.Protos.Tables;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Notifications;
 
 public sealed class ClusterUidTests
 {

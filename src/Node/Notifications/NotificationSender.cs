@@ -7,7 +7,7 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Notifications;
 
 /// <summary>Sends notifications to one URL, in the format that its service accepts. Thread-safe.</summary>
 internal sealed partial class NotificationSender(Uri url, MessageFormat format, TimeProvider time, ILogger logger) : IDisposable

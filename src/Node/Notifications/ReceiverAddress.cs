@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using WebEtcd.Node.Options;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Notifications;
 
 /// <summary>The parts of <c>--notify-url</c>: where a request goes, its login, and the secrets that no text may show.</summary>
 internal sealed partial class ReceiverAddress

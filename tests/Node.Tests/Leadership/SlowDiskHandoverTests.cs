@@ -1,5 +1,5 @@
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Testing;
@@ -7,7 +7,7 @@ using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Leadership;
 
 public sealed class SlowDiskHandoverTests : IDisposable
 {

@@ -3,10 +3,10 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Notifications;
 
 /// <summary>A receiver of notifications on loopback, whose answer the test sets.</summary>
 internal sealed class FakeReceiver(WebApplication app) : IAsyncDisposable

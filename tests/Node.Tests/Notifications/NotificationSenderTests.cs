@@ -1,14 +1,14 @@
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Testing;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Notifications;
 
 public sealed class NotificationSenderTests
 {

@@ -2,13 +2,13 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Testing;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Notifications;
 
 /// <summary>Sends notifications to servers that accept only what the real service accepts.</summary>
 public sealed class MessageFormatTests

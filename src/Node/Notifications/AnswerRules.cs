@@ -1,7 +1,7 @@
 using System.Text.Json;
 using WebEtcd.Node.Options;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Notifications;
 
 /// <summary>Decides whether a receiver has accepted a notification. Several services refuse with status 200.</summary>
 internal static class AnswerRules

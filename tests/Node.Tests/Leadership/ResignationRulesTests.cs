@@ -1,8 +1,8 @@
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Leadership;
 
 /// <summary>Member 1 leads. The views of the others are a minute old, as behind a bad link.</summary>
 public sealed class ResignationRulesTests

@@ -1,7 +1,7 @@
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Notifications;
 
 /// <summary>
 /// Sends notifications about the findings that the dashboard's overview shows. Each member reports the findings about itself. Findings about the whole cluster

@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Notifications;
 
 public sealed class FindingNotifierTests
 {

@@ -6,7 +6,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Services;
 
 /// <summary>
 /// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)

@@ -1,9 +1,9 @@
-using WebEtcd.Node.Monitors;
+using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Tests.Monitors;
+namespace WebEtcd.Node.Tests.Leadership;
 
 /// <summary>The rules for distance. Member 1 leads, and is 200 ms from all others, which are 1 ms apart.</summary>
 public sealed class HandoverRulesTests

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Leadership;
 
 /// <summary>
 /// Gives leadership up when <see cref="HandoverRules"/> or <see cref="ResignationRules"/> say so, and publishes why a slow leader stays.

@@ -5,7 +5,7 @@ using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Values;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Notifications;
 
 /// <summary>The member that sends a notification, and its cluster.</summary>
 /// <param name="ClusterUid">See <see cref="ClusterUidKeeper"/>.</param>

@@ -1,6 +1,6 @@
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Node.Monitors;
+namespace WebEtcd.Node.Leadership;
 
 /// <summary>
 /// The round trip in which each voter reaches a quorum, by the views that the leader has. A link counts with the faster of its two directions,
