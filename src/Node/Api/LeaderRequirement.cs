@@ -1,4 +1,4 @@
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;

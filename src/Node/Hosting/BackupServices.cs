@@ -7,6 +7,7 @@ using WebEtcd.Node.Damage;
 using WebEtcd.Node.Observation.History;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;

@@ -5,6 +5,8 @@ using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine;

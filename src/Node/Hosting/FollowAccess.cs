@@ -2,6 +2,8 @@ using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Node.Services.Locks;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Standby;

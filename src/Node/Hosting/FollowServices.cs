@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Standby;
 using WebEtcd.Peers;

@@ -4,6 +4,8 @@ using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Startup;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;

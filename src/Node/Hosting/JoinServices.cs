@@ -1,6 +1,6 @@
 using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Joining;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Storage;

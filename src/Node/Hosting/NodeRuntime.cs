@@ -5,6 +5,7 @@ using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Node.Startup;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Peers;

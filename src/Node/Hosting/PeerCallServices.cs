@@ -5,6 +5,8 @@ using WebEtcd.Node.Observation.Peers;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Credentials;
+using WebEtcd.Node.Services.Leases;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Services.Tracing;
 using WebEtcd.Node.Services.Watches;

@@ -1,7 +1,8 @@
 using WebEtcd.Node.Joining;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Metrics;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Node.Hosting;

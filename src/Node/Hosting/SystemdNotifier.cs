@@ -1,6 +1,6 @@
 using System.Globalization;
 using WebEtcd.Node.Api.Operations;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 
 namespace WebEtcd.Node.Hosting;
 

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;

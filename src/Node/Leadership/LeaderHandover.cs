@@ -1,5 +1,5 @@
 using WebEtcd.Node.Consensus;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Observation;

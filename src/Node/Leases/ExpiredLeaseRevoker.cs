@@ -2,6 +2,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Logs;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;

@@ -1,5 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;

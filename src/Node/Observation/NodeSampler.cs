@@ -6,6 +6,7 @@ using WebEtcd.Node.Joining;
 using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;

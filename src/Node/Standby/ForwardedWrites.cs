@@ -1,6 +1,7 @@
 using Grpc.Core;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

@@ -1,4 +1,4 @@
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Shared.Foundation;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 

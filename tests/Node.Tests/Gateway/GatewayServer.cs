@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Gateway.Fakes;
 using WebEtcd.Shared.Services;

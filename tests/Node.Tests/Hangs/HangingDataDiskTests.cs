@@ -9,7 +9,7 @@ using WebEtcd.Node.Notifications;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Reports;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Notifications;
 using WebEtcd.Node.Tests.Security;

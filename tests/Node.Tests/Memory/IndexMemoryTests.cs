@@ -5,7 +5,7 @@ using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Busiest;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Retention;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;

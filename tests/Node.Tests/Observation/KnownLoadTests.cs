@@ -5,7 +5,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Observation;
 using WebEtcd.Node.Observation.Peers;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Node.Tests.Observation.Fakes;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using WebEtcd.Node.Observation.Peers;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Testing;
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Rest;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

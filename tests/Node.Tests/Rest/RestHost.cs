@@ -6,6 +6,8 @@ using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Node.Tests.Testing;

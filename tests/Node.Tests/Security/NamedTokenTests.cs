@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
 using WebEtcd.Node.Services.Credentials;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

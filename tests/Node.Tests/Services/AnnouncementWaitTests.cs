@@ -1,5 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Testing;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

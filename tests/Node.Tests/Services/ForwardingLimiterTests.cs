@@ -1,4 +1,4 @@
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Services;
 using WebEtcd.Testing;

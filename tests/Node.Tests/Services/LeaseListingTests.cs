@@ -1,4 +1,5 @@
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;

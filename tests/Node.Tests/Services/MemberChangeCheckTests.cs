@@ -1,6 +1,6 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Node.Tests.Testing;

@@ -1,5 +1,5 @@
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Tests.Consensus;
 using WebEtcd.Node.Tests.Testing;
 using WebEtcd.Shared.Errors;

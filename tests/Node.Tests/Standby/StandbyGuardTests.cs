@@ -1,4 +1,5 @@
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Standby;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;

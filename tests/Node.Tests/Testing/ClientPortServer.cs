@@ -10,7 +10,7 @@ using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tls;
 using WebEtcd.Shared.Foundation;

@@ -1,4 +1,4 @@
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Tests.Testing;

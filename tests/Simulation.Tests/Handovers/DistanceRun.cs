@@ -1,5 +1,5 @@
 using WebEtcd.Node.Leadership;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Simulation.Tests.Clients;

@@ -1,4 +1,4 @@
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Simulation.Tests.Clients;

@@ -3,6 +3,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;

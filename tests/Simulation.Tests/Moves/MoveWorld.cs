@@ -1,7 +1,7 @@
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Leadership;
 using WebEtcd.Node.Observation;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Peers;
 using WebEtcd.Simulation.Tests.Plants;
 using WebEtcd.Simulation.Tests.World;

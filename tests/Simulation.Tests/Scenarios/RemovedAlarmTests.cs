@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using WebEtcd.Node.Hosting;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Simulation.Tests.Plants;
 using WebEtcd.Simulation.Tests.World;

@@ -4,6 +4,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Node.Startup;
 using WebEtcd.Peers;
 using WebEtcd.Raft;

@@ -2,7 +2,7 @@ using WebEtcd.Http2;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Foundation;
 

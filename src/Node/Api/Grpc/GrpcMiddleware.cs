@@ -6,7 +6,7 @@ using WebEtcd.Http2;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Errors;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Primitives;
 using WebEtcd.Node.Api.Gateway;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 

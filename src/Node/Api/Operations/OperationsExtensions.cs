@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Primitives;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 

@@ -5,7 +5,7 @@ using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Spans;
 using WebEtcd.Shared.Services;
 

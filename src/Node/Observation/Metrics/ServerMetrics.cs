@@ -6,6 +6,8 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Leases;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;

@@ -1,5 +1,5 @@
 using WebEtcd.Node.Metrics;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;

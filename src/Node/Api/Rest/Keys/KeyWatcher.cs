@@ -4,7 +4,7 @@ using System.Threading.Channels;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Members;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;

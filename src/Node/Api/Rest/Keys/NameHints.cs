@@ -2,7 +2,7 @@ using System.Text;
 using Google.Protobuf;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Security;
-using WebEtcd.Node.Services;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;

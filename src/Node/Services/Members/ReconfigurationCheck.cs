@@ -5,7 +5,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// etcd's strict checks of a membership change before it is proposed: rejects changes that would lose the quorum, as far as this member can see. Switched off

@@ -16,7 +16,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Membership;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// Members of the cluster. A change is checked here, proposed as a configuration change, and checked again against the current membership when it is applied.

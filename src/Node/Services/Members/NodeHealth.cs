@@ -6,7 +6,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>Answers the health endpoints from the node itself.</summary>
 internal sealed class NodeHealth(

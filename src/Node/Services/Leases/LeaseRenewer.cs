@@ -4,7 +4,7 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Lease;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>Renews leases on the leader.</summary>
 /// <param name="observer">Only a standby has one.</param>

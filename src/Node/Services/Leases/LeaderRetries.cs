@@ -3,7 +3,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>The rules for repeating an idempotent request that only the leader can answer. While leadership changes, they allow some seconds.</summary>
 internal sealed class LeaderRetries(ReadIndexCoordinator reads, MonotonicClock clock)

@@ -7,7 +7,7 @@ using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>Options of this node, where each option was set, and the resulting limits. For root.</summary>
 internal sealed class NodeSettingsService(NodeOptions options, EtcdStateMachine stateMachine, INodeHealth health, Authorizer authorizer) : INodeSettingsService

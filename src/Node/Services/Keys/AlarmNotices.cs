@@ -4,7 +4,7 @@ using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 /// <summary>
 /// Adds an event when an alarm is raised or disarmed: on the member that the alarm names, or on the leader if it is CORRUPT or names no member.

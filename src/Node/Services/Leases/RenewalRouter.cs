@@ -3,7 +3,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>Renews a lease on this member if it is the leader, and otherwise forwards the renewal to the leader. Thread-safe.</summary>
 internal sealed class RenewalRouter(LeaseRenewer renewer, LeaderCalls leaderCalls, LeaderRetries retries)

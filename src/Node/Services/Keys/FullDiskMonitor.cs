@@ -1,12 +1,11 @@
 using WebEtcd.Node.Memory;
-using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 /// <summary>
 /// Raises the NOSPACE alarm of this member while its disk is full, and disarms it when there is space again. (An alarm of the quota stays until a client disarms it.)

@@ -1,4 +1,4 @@
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>Takes part in the leader's decisions about leases that another cluster has too. Thread-safe; its methods must not block.</summary>
 internal interface ILeaseObserver

@@ -12,7 +12,7 @@ using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Mvcc;
 using WebEtcd.StateMachine.Txn;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 /// <summary>Keys and transactions: validates requests, makes reads linearizable, and proposes writes.</summary>
 internal sealed class KeyValueService(

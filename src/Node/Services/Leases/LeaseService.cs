@@ -12,7 +12,7 @@ using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Lease;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>Leases: changes go through the log; the leader answers renewals and time-to-live requests from memory.</summary>
 internal sealed class LeaseService(

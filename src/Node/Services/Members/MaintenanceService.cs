@@ -1,6 +1,7 @@
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Security;
+using WebEtcd.Node.Services.Keys;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.StateWorkers;
 using WebEtcd.Shared.Errors;
@@ -10,7 +11,7 @@ using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>Status, alarms, defragmentation, hashes, backups and leadership transfer of this member.</summary>
 internal sealed class MaintenanceService(

@@ -7,7 +7,7 @@ using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Credentials;
 
 /// <summary>
 /// Users and roles. Every request except the status goes through the log, including reads. Requests that need root are authorized here and again when they are

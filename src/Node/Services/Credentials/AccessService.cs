@@ -5,7 +5,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Auth;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Credentials;
 
 /// <summary>Users and roles, with linearizable reads. Root sees all users, other users only themselves.</summary>
 internal sealed class AccessService(AuthStore auth, Authorizer authorizer, KeyReadBarrier barrier, ReadIndexCoordinator reads) : IAccessService

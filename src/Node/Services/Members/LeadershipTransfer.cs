@@ -6,7 +6,7 @@ using WebEtcd.Shared.Foundation;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>Transfers leadership to another voter: on request, and before this member stops.</summary>
 internal sealed class LeadershipTransfer(

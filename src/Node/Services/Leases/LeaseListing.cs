@@ -8,7 +8,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Lease;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>Lists pages of leases. Every member can search them, but only the leader can order them by their time left.</summary>
 internal static class LeaseListing

@@ -9,7 +9,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.Storage.Bolt;
 using WebEtcd.Storage.Checkpoints;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// Streams a backup as etcd does: the bytes of its database file, then their SHA-256. The state is captured between two entries. Another thread writes the file while it is

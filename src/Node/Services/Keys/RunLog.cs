@@ -7,7 +7,7 @@ using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Auth;
 using WebEtcd.StateMachine.Mvcc;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 /// <summary>The unfinished runs in the state of this member.</summary>
 /// <param name="isForwarding">Whether writes go to another cluster at the moment.</param>

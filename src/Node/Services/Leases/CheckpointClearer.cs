@@ -2,7 +2,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>
 /// Clears the checkpoints of renewed leases through the log. One entry is on its way at a time, and the renewals that arrive meanwhile share

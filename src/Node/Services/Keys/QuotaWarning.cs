@@ -2,7 +2,7 @@ using System.Globalization;
 using WebEtcd.Shared.Observation;
 using WebEtcd.StateMachine;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 /// <summary>
 /// Adds an event when the store uses 80 % of its quota, before the alarm stops writes, and again only after use has fallen below 75 %. Called after each batch,

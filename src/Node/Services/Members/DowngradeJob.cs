@@ -6,7 +6,7 @@ using WebEtcd.Shared.Protos.Membership;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// Marks the cluster as being downgraded to the previous minor version, by etcd's rules. As in etcd, the only effect is that no second downgrade can begin;

@@ -9,7 +9,7 @@ using WebEtcd.StateMachine.Apply;
 using WebEtcd.StateMachine.Membership;
 using WebEtcd.Storage;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// Passes an update of peer URLs to the leader, which alone can tell whether it costs the quorum. Any update of the leader closes the

@@ -3,7 +3,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>Recent log lines of this node, and its log level. For root.</summary>
 /// <param name="history">Log lines on disk; null if they are not stored.</param>

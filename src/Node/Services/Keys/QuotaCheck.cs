@@ -5,7 +5,7 @@ using WebEtcd.Shared.Protos;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 /// <summary>
 /// Rejects writes that would exceed the quota or for which this member's disk or address range or a voter's memory is too full, before they are

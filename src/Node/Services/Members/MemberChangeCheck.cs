@@ -3,7 +3,7 @@ using WebEtcd.Node.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// Checks a change of members and its caller. A member may not have applied the previous change yet, and callers take a refusal such as

@@ -1,7 +1,7 @@
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Leases;
 
 /// <summary>
 /// Limits the renewals that a member forwards at once. Waiting streams are served round-robin. A stream takes only a part of the

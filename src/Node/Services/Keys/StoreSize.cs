@@ -1,7 +1,7 @@
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
 
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Keys;
 
 internal sealed class StoreSize(EtcdStateMachine stateMachine, IRevisionStore revisions)
 {

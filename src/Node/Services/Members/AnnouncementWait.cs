@@ -1,4 +1,4 @@
-namespace WebEtcd.Node.Services;
+namespace WebEtcd.Node.Services.Members;
 
 /// <summary>
 /// Delays the opening of the client port and the first health checks until this member has announced its name, client URLs and version.
