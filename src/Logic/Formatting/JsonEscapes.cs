@@ -39,8 +39,13 @@ internal static partial class JsonEscapes
     /// <summary>Whether the stored text has an optional escape that its layout lacks.</summary>
     public static bool AreDecodedIn(string layout, string stored)
     {
-        HashSet<string> kept = [.. OptionalEscape().Matches(layout).Select(escape => escape.Value), @"\\"];
+        HashSet<string> kept = [@"\\"];
         HashSet<string>.AlternateLookup<ReadOnlySpan<char>> lookup = kept.GetAlternateLookup<ReadOnlySpan<char>>();
+        foreach (ValueMatch escape in OptionalEscape().EnumerateMatches(layout))
+        {
+            lookup.Add(layout.AsSpan(escape.Index, escape.Length));
+        }
+
         foreach (ValueMatch escape in OptionalEscape().EnumerateMatches(stored))
         {
             if (!lookup.Contains(stored.AsSpan(escape.Index, escape.Length)))
