@@ -51,16 +51,26 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
         {
             using var timeout = new CancellationTokenSource(readsBackups ? BackupTimeout : DoctorRemote.AnswerTimeout);
             using IMemberRoutes remote = Connect(address.Url);
+
+            // An old release may lack all other routes.
+            string release = await remote.ReadReleaseAsync(timeout.Token);
+            if (MemberReleases.IsTooOld(release, s_ownRelease))
+            {
+                return OfOldRelease(address, MemberReleases.Explain(release, s_ownRelease), name: "");
+            }
+
             try
             {
                 string route = $"copies?backups={readsBackups}&revisions={string.Join(',', revisions)}";
                 JsonElement answer = await remote.ReadAsync(route, ownLogin, timeout.Token);
-                if (FindOldRelease(answer, await remote.ReadReleaseAsync(timeout.Token)) is { } reason)
+
+                // A proxy may have hidden the release.
+                if (!answer.TryGetProperty("state", out JsonElement body) || !body.TryGetProperty("unconfirmedLeader", out _))
                 {
-                    return OfOldRelease(address, reason, answer.GetProperty("copies")[0].GetProperty("name").ToString());
+                    return OfOldRelease(address, WithoutState, answer.GetProperty("copies")[0].GetProperty("name").ToString());
                 }
 
-                MemberState state = StateOf(answer.GetProperty("state"));
+                MemberState state = StateOf(body);
                 DataCopy[] copies = [.. answer.GetProperty("copies").EnumerateArray().Select(CopyOf)];
                 copies[0] = copies[0] with { State = state, IsServing = copies[0].IsServing && !state.HasUnconfirmedLeader };
                 BackupFault[] faults = [.. ItemsOf(answer, "backupFaults").Select(FaultOf)];
@@ -107,12 +117,6 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
 
     private static MemberReply OfOldRelease(MemberAddress address, string reason, string name) =>
         MemberReply.Without(address, Absence.Unread, reason, name) with { IsTooOld = true };
-
-    /// <summary>Says why a running member is not read; null if it is. A proxy may hide its release.</summary>
-    private static string? FindOldRelease(JsonElement answer, string release) =>
-        MemberReleases.IsTooOld(release, s_ownRelease) ? MemberReleases.Explain(release, s_ownRelease)
-        : answer.TryGetProperty("state", out JsonElement state) && state.TryGetProperty("unconfirmedLeader", out _) ? null
-        : WithoutState;
 
     private static MemberState StateOf(JsonElement state)
     {

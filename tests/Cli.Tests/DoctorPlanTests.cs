@@ -34,6 +34,7 @@ public sealed class DoctorPlanTests
     }
 
     [Theory]
+    [InlineData("0.1.0", true, "it runs release 0.1.0")]
     [InlineData("0.27.1010857", true, "it runs release 0.27.1010857, and this release")]
     [InlineData("0.27.1051105", true, "works only with 0.27.1051106 or later")]
     [InlineData("", false, "its release cannot report the state of its data")]
@@ -44,11 +45,11 @@ public sealed class DoctorPlanTests
         using var member = new Survivor { Release = release, HasState = hasState };
         RecoveryPlan plan = await member.PlanAsync(new CopyListing([new DataCopy(CopyKind.Backup, "old.db", new CopySummary(1, 0, 0, 0, 0), 0)], []));
 
-        Assert.Equal(reason is null ? [] : [("n1", Absence.Unread)], plan.Facts.Absent.Select(absent => (absent.Member.Name, absent.Absence)));
+        Assert.Equal(reason is null ? [] : [Absence.Unread], plan.Facts.Absent.Select(absent => absent.Absence));
         Assert.All(plan.Facts.Absent, absent => Assert.Contains(reason!, absent.Reason, StringComparison.Ordinal));
         Assert.Equal(reason is not null, plan.Options.Count == 0);
         string screen = string.Join('\n', PlanText.LinesOf(plan, listsCopies: true, _ => null));
-        Assert.Equal(reason is not null, screen.Contains("Stop n1, start each with this release", StringComparison.Ordinal));
+        Assert.Equal(reason is not null, screen.Contains("start each with this release", StringComparison.Ordinal));
         Assert.DoesNotContain("tunnel", screen, StringComparison.Ordinal);
     }
 
@@ -229,6 +230,11 @@ public sealed class DoctorPlanTests
                 {"kind":"{{kind}}","name":"{{name}}","revision":{{revision}},"lastWriteMs":1000,"keys":1,"term":2,"lastIndex":25,
                 "appliedIndex":25,"times":[],"serving":false,"storeDiffers":false,"dataDirectory":"/data","restoreArguments":""}
                 """;
+
+            if (Release == "0.1.0")
+            {
+                throw new HttpRequestException("no such route", inner: null, HttpStatusCode.NotFound);
+            }
 
             bool readsBackups = route.Contains("backups=True", StringComparison.Ordinal);
             BackupReads += readsBackups ? 1 : 0;
