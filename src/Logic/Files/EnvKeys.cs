@@ -176,10 +176,10 @@ internal sealed partial class EnvReader(string text)
     private string ReadName()
     {
         ReadOnlySpan<char> line = text.AsSpan(_position, EndOfLine() - _position);
-        bool isDeclared = false;
+        bool isOfShell = false;
         foreach (ValueMatch command in ExportCommand().EnumerateMatches(line))
         {
-            isDeclared = line.StartsWith("declare");
+            isOfShell = true;
             _position += command.Length;
         }
 
@@ -195,7 +195,7 @@ internal sealed partial class EnvReader(string text)
             throw new InvalidDataException($"Line {Line} is not in the form NAME=value. Remove it, or begin it with # to make it a comment.");
         }
 
-        if (isDeclared && text.AsSpan(equalsSign) is ['=', '$', '\'', ..])
+        if (isOfShell && text.AsSpan(equalsSign) is ['=', '$', '\'', ..])
         {
             throw new InvalidDataException($"Line {Line} has a value in the $'…' quotes of bash. Write it in double quotes instead.");
         }

@@ -127,6 +127,7 @@ public sealed class KeyFileReadingTests
     [InlineData("a.env", "A=1\nset B=2", "Line 2 has white space in its name")]
     [InlineData("a.env", "A=1\n\uFEFFB=2", "Line 2 has an invisible character")]
     [InlineData("a.env", "A\u0007=1", "Line 1 has an invisible character")]
+    [InlineData("a.env", "export A=$'b\\nc'", "Write it in double quotes")]
     [InlineData("a.env", "declare -x A=$'b\\nc'", "Write it in double quotes")]
     [InlineData("a.env", "A=1\nB=\"x${A}\"", "Line 2 refers to A")]
     [InlineData("a.env", "B=x/$A/y\nA=1", "Line 1 refers to A")]

@@ -35,7 +35,10 @@ public sealed class GuideTests
         plan > /dev/null && root keys/config/shop/db.json -X PUT -d '{"host": "hotfix"}' || exit 1
         apply 2> errors && exit 1
         grep '"code":"changed"' errors && root keys/config/shop/db.json | grep hotfix || exit 1
-        plan && apply && check_drift && plan && apply && wait_for_watchers 1 || exit 1
+
+        # An apply that is repeated, as after a lost answer, still waits for the watchers.
+        plan && apply && apply && rm -f watchers.json && wait_for_watchers 1 && test -s watchers.json || exit 1
+        check_drift && plan && apply && wait_for_watchers 1 || exit 1
         echo '{"host": ' > shop/db.json && git commit --quiet --all -m Broken
         plan > printed && exit 1
         grep 'update config/shop/db.json, invalid json' printed
