@@ -247,5 +247,5 @@ public sealed class ExportTests
     private static string TextOf(KeyFileFormat format, NamedValue[] values) => Encoding.UTF8.GetString(KeyFiles.Write(format, values));
 
     private static string Told(IEnumerable<NamedValue> values) =>
-        string.Join('\n', values.Select(value => $"{KeyText.Format(value.Name)} -> {KeyText.Format(value.Value)}"));
+        string.Join('\n', values.Select(value => $"{KeyText.Format(value.Name)} -> {KeyText.Whole(value.Value)}"));
 }

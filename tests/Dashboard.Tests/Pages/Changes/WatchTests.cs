@@ -25,13 +25,13 @@ public sealed class WatchTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("watch", "delete /a, create /c, create /ab, update /a, create /a")]
-    [InlineData("watch?key=/a&only=put&run=1", "create /ab, update /a, create /a")]
-    [InlineData("watch?scope=key&key=/a&from=3&run=1", "delete /a, update /a")]
-    [InlineData("watch?scope=range&key=/ab&end=/c&run=1", "create /ab")]
-    [InlineData("watch?scope=range&key=/ab&end=%5Cx00&run=1", "create /c, create /ab")]
-    [InlineData("watch?scope=all&only=delete&run=1", "delete /a")]
-    [InlineData("watch?scope=all&from=99&run=1", "")]
+    [InlineData("changes?as=text", "delete /a, create /c, create /ab, update /a, create /a")]
+    [InlineData("changes?prefix=/a&kind=put&as=text", "create /ab, update /a, create /a")]
+    [InlineData("changes?key=/a&since=3&as=text", "delete /a, update /a")]
+    [InlineData("changes?key=/ab&end=/c&as=text", "create /ab")]
+    [InlineData("changes?key=/ab&end=%5Cx00&as=text", "create /c, create /ab")]
+    [InlineData("changes?kind=delete&as=text", "delete /a")]
+    [InlineData("changes?since=99&as=text", "")]
     [InlineData("changes?since=3&until=4", "create /ab, update /a")]
     public void An_address_chooses_keys_kinds_and_revisions(string address, string rows) => Assert.Equal(rows, string.Join(", ", Texts(Open(address), ".change__key")));
 
@@ -53,7 +53,7 @@ public sealed class WatchTests : IAsyncDisposable
     {
         ClusterFeed feed = _context.Services.GetRequiredService<ClusterFeed>();
         feed.IsHidden = true;
-        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        IRenderedComponent<ChangesPage> page = Open("changes?key=/c&as=text");
         _context.Store.Put("/c", "seven");
         _context.Store.Put("/c", "eight");
         _context.Store.Compact(compacted);
@@ -67,7 +67,7 @@ public sealed class WatchTests : IAsyncDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public void A_compaction_of_changes_that_were_shown_needs_no_notice()
     {
-        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        IRenderedComponent<ChangesPage> page = Open("changes?key=/c&as=text");
         _context.Store.Put("/c", "seven");
         _context.Store.Put("/c", "eight");
         page.WaitForAssertion(() => Assert.Contains("eight", Texts(page, ".change__value")));
@@ -89,7 +89,7 @@ public sealed class WatchTests : IAsyncDisposable
     [Fact]
     public async Task From_now_on_shows_only_what_follows()
     {
-        IRenderedComponent<ChangesPage> page = Open("watch?key=/a");
+        IRenderedComponent<ChangesPage> page = Open("changes?prefix=/a&as=text");
         string link = page.Find(".changes__bar > .button:last-child").GetAttribute("href")!;
         await page.InvokeAsync(() => _context.Services.GetRequiredService<NavigationManager>().NavigateTo(link));
         page.WaitForAssertion(() => Assert.Empty(page.FindAll(".change")));
@@ -102,7 +102,7 @@ public sealed class WatchTests : IAsyncDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public async Task A_paused_list_counts_the_matching_changes()
     {
-        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        IRenderedComponent<ChangesPage> page = Open("changes?key=/c&as=text");
         await page.InvokeAsync(() => page.FindAll(".page-head button")[^1].Click());
         _context.Store.Put("/a", "elsewhere");
         _context.Store.Put("/c", "near");
@@ -117,7 +117,7 @@ public sealed class WatchTests : IAsyncDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public async Task The_list_holds_still_under_the_keyboard_focus_and_says_so()
     {
-        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        IRenderedComponent<ChangesPage> page = Open("changes?key=/c&as=text");
         RowFocus focus = page.FindComponent<RowFocus>().Instance;
         await page.InvokeAsync(() => focus.SetFocused(true));
         _context.Store.Put("/c", "near");
@@ -132,7 +132,7 @@ public sealed class WatchTests : IAsyncDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public void The_list_goes_on_after_a_time_without_a_leader()
     {
-        IRenderedComponent<ChangesPage> page = Open("watch?scope=key&key=/c");
+        IRenderedComponent<ChangesPage> page = Open("changes?key=/c&as=text");
         _context.Changes.Failure = EtcdErrors.NoLeader;
         _context.Store.Put("/c", "meanwhile");
         page.WaitForElement(".notice");
@@ -146,7 +146,7 @@ public sealed class WatchTests : IAsyncDisposable
     public void A_compacted_start_is_named(int from, int notices)
     {
         _context.Store.Compact(4);
-        Assert.Equal(notices, Texts(Open($"watch?scope=key&key=/c&from={from}"), ".notice").Count(text => text.Contains("may be missing", StringComparison.Ordinal)));
+        Assert.Equal(notices, Texts(Open($"changes?key=/c&since={from}&as=text"), ".notice").Count(text => text.Contains("may be missing", StringComparison.Ordinal)));
     }
 
     [Theory]
