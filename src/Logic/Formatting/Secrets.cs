@@ -76,11 +76,15 @@ internal static partial class Secrets
     private const string LoginOfUrl = @"://[^/\s:@]{0,256}:[^/\s@]{1,256}" + EndOfLogin
         + @"|://(:|[^/\s:?#""<>\[]{1,256}(/[^/\s:?#""<>]{1,256})?:(?!\d{1,5}[/?#,;]))[^\s""<>]{1,256}" + EndOfLogin;
 
+    // The path of a database or a queue has no @, so there a password may begin like a port.
+    private const string LoginOfDatabase = @"://(?<=(postgres(ql)?|mysql|mariadb|mongodb(\+srv)?|rediss?|amqps?)://)"
+        + @"[^/\s:?#""<>\[]{1,256}:[^\s?""<>]{1,256}@";
+
     // A short name, such as git or app, is a user.
     private const string TokenAsUser = @"://(?=[\w.~%+=-]{0,255}[a-z])(?=[\w.~%+=-]{0,255}\d)[\w.~%+=-]{20,256}:?@";
 
     // A URL, or the address of a database as Go's MySQL driver and Oracle's JDBC driver take it.
-    private const string PasswordOfAddress = LoginOfUrl + "|" + TokenAsUser
+    private const string PasswordOfAddress = LoginOfUrl + "|" + LoginOfDatabase + "|" + TokenAsUser
         + @"|:\S{1,256}@(tcp[46]?|unix)\(|jdbc:oracle:\w{1,16}:[^/\s@]{1,256}/\S{1,256}@";
 
     // Headers of HTTP, Docker's logins, a JSON Web Token, or a private key.

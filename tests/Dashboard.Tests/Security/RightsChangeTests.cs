@@ -10,6 +10,7 @@ using WebEtcd.Dashboard.Pages.Logs;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Pages.RaftLog;
 using WebEtcd.Dashboard.Pages.Storage;
+using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Dashboard.Pages.Watchers;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -200,6 +201,52 @@ public sealed class RightsChangeTests : IAsyncDisposable
         await ChangeAsync(null);
         WaitFor(page, "Your roles have changed", isShown: true);
         WaitFor(page, button, isShown: false);
+    }
+
+    [Fact]
+    public async Task The_values_of_a_transaction_stay_until_they_cannot_be_read()
+    {
+        IRenderedComponent<TxnPage> page = _context.Open<TxnPage>("/ui/txn?then=get%20shop/price");
+        await page.InvokeAsync(() => page.Find("form").SubmitAsync());
+        WaitFor(page, Price, isShown: true);
+        await ChangeAsync(Permission.Types.Type.Read);
+        WaitFor(page, Price, isShown: true);
+        await ChangeAsync(null);
+        WaitFor(page, Price, isShown: false);
+    }
+
+    [Fact]
+    public async Task A_comparison_goes_with_the_role_and_returns_with_it()
+    {
+        _context.Store.Put("shop/a/k", "one");
+        _context.Store.Put("shop/b/k", "elsewhere");
+        await AssertFollowsAsync(_context.Open<KeysPage>("/ui/diff?with=folder&prefix=shop/a/&other=shop/b/"), "elsewhere");
+    }
+
+    [Fact]
+    public async Task The_dry_run_of_a_copy_goes_with_the_role_for_its_target()
+    {
+        _context.Store.Put("staging/price", "1 florin");
+        _context.Access.AddRole("staging", new Permission { Key = ByteString.CopyFromUtf8("staging/"), RangeEnd = ByteString.CopyFromUtf8("staging0") });
+        _context.Access.AddUser("alice", true, "shop", "staging");
+        await ChangeAsync(Permission.Types.Type.Readwrite);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=staging/&to=shop/");
+        WaitFor(page, "bulk__run", isShown: true);
+        await ChangeAsync(null);
+        WaitFor(page, "Your roles have changed", isShown: true);
+    }
+
+    [Fact]
+    public async Task The_dialog_of_a_lease_closes_when_the_roles_change()
+    {
+        _context.Leases.SecondsLeft[7] = 30;
+        _context.Store.Put("shop/leased", "v", 7);
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?find=shop/");
+        page.WaitForElement("button[aria-label^=Revoke]");
+        await page.InvokeAsync(() => page.Find("button[aria-label^=Revoke]").ClickAsync());
+        WaitFor(page, "<dialog", isShown: true);
+        await ChangeAsync(null);
+        WaitFor(page, "shop/leased", isShown: false);
     }
 
     [Fact]

@@ -48,7 +48,7 @@ public abstract class BulkComponent : AddressedPage
     // A plan is not made again by itself, because the user may be about to run the one that is shown.
     private protected override Task RightsChangedAsync()
     {
-        if (Plan?.Keys.All(key => UserRights.MayRead(key.Source ?? key.Key)) == false)
+        if (Plan?.Keys.All(key => UserRights.MayRead(key.Key) && UserRights.MayRead(key.Source ?? key.Key)) == false)
         {
             DiscardPlan(LostRights);
         }
