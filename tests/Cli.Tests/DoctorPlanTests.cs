@@ -54,6 +54,18 @@ public sealed class DoctorPlanTests
     }
 
     [Fact]
+    public async Task Another_unread_member_is_told_no_upgrade()
+    {
+        using var member = new Survivor { Release = "0.1.0" };
+        RecoveryPlan plan = await member.PlanAsync(new CopyListing([new DataCopy(CopyKind.Backup, "old.db", new CopySummary(1, 0, 0, 0, 0), 0)], []));
+        plan = plan with { Facts = plan.Facts with { Absent = [.. plan.Facts.Absent.Select(absent => absent with { IsTooOld = false })] } };
+
+        string screen = string.Join('\n', PlanText.LinesOf(plan, listsCopies: true, _ => null));
+        Assert.Contains("through a tunnel", screen, StringComparison.Ordinal);
+        Assert.DoesNotContain("start each with this release", screen, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_member_serves_only_if_a_quorum_confirms_its_leader()
     {
         (int exitCode, string screen) = await CompareAsync(ofFirst: "", ofSecond: "", hasQuorum: false);

@@ -68,6 +68,14 @@ public sealed class RecoveryRulesTests
     }
 
     [Fact]
+    public void An_alarm_for_all_members_of_a_single_node_is_only_ended()
+    {
+        DataCopy single = Member(1, 20, leader: 1, alarms: 0);
+
+        Assert.Equal(["Disarm"], StepsOf(Plan([single with { State = single.State with { Members = [Row(1)] } }])));
+    }
+
+    [Fact]
     public void A_member_that_is_only_cut_off_needs_no_step_also_after_a_compaction()
     {
         DataCopy[] serving = [Member(2, 50, leader: 2), Member(3, 50, leader: 2)];

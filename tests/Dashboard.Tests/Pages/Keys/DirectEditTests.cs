@@ -196,6 +196,18 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("{\"a\": 1}", 1)]
+    [InlineData("// c\n{\"a\": 1}", 0)]
+    public void The_editor_offers_to_format_only_json_without_comments(string value, int buttons)
+    {
+        _context.Store.Put("/a/app", value);
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/a/&key=/a/app");
+        Click(page, "Edit");
+        page.WaitForElement("textarea");
+        page.WaitForAssertion(() => Assert.Equal(buttons, page.FindAll("[data-format]").Count));
+    }
+
+    [Theory]
     [Trait(Gate.Trait, Gate.Only)]
     [InlineData("[1]")]
     [InlineData("[1")]

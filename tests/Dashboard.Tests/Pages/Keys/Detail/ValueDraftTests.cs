@@ -1,5 +1,6 @@
 using System.Text;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
+using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;
 
@@ -19,6 +20,7 @@ public sealed class ValueDraftTests
     [InlineData("db\r", "db\n", "db", "db")]
     [InlineData("a\rb\n", "a\nb\n", "a\n\n", "a\r\r\n")]
     [InlineData("{\"a\":1/* c */}", "{\"a\":1/* c */}", "{\n\"a\":2/* c */}", "{\n\"a\":2/* c */}")]
+    [InlineData("[a,b]", "[a,b]", "[1,\n2]", "[1,\n2]")]
     [InlineData("text\n", "text\n", "other", "other")]
     public void Saving_changes_only_the_edited_text(string stored, string shown, string written, string saved)
     {
@@ -37,5 +39,14 @@ public sealed class ValueDraftTests
     {
         DraftSyntax syntax = ValueDraft.Of(Encoding.UTF8.GetBytes(stored)).WithText(written).ReadSyntax();
         Assert.Equal((isValid, isValid), (syntax.Error is null, syntax.IsCommentedJson));
+    }
+
+    [Theory]
+    [InlineData("[db]\nport = 1\n", true)]
+    [InlineData("[db]\nhost = db one\n", false)]
+    public void A_file_that_only_looks_like_toml_is_not_judged_as_toml(string stored, bool hasError)
+    {
+        DraftSyntax syntax = ValueDraft.Of(Encoding.UTF8.GetBytes(stored)).WithText("[db]\nhost = db two\n").ReadSyntax();
+        Assert.Equal((ValueFormat.Toml, hasError), (syntax.Format, syntax.Error is not null));
     }
 }
