@@ -118,12 +118,11 @@ internal static class DoctorSummary
                 $"A process that is waiting to join or to be replaced runs no checks: {string.Join(", ", waiting)}");
         }
 
-        string[] old =
+        string[] unread =
             [.. answers.Where(answer => answer is { Checks: null, IsWaiting: false }).Select(answer => answer.Member).Distinct()];
-        if (old.Length > 0)
+        if (unread.Length > 0)
         {
-            yield return new Check("releases", CheckResult.Unknown,
-                $"The release of {string.Join(", ", old)} does not report what it has checked");
+            yield return new Check("unread", CheckResult.Unknown, $"The checks of {string.Join(", ", unread)} could not be read");
         }
 
         // A member that has never started is listed by its ID, and only the plan knows which waiting process it is.

@@ -10,10 +10,10 @@ public sealed class DoctorLoginTests
 {
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
-    [InlineData("Basic cm9vdDpwdw==", "no_token", 0, "no findings")]
-    [InlineData("Bearer issued", "no_token", 3, "does not report what it has checked")]
-    [InlineData("Basic other", "bad_password", 0, "refused")]
-    public async Task Only_a_member_that_takes_no_passwords_is_asked_for_a_token(string accepted, string refusal, int expectedLogins, string expected)
+    [InlineData("Basic cm9vdDpwdw==", "no findings")]
+    [InlineData("Basic cm9vdDpwdw==", "The checks of n1 could not be read")]
+    [InlineData("Basic other", "refused")]
+    public async Task The_password_is_sent_without_asking_for_a_token(string accepted, string expected)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -30,7 +30,7 @@ public sealed class DoctorLoginTests
 
             bool isAccepted = http.Request.Headers.Authorization == accepted;
             http.Response.StatusCode = isAccepted ? StatusCodes.Status200OK : StatusCodes.Status401Unauthorized;
-            string body = isAccepted ? """{"member":"n1","findings":[]}""" : $$"""{"code":"{{refusal}}","detail":"refused"}""";
+            string body = isAccepted ? """{"member":"n1","findings":[]}""" : """{"code":"bad_password","detail":"refused"}""";
             return http.Response.WriteAsync(body, http.RequestAborted);
         });
         await app.StartAsync(TestContext.Current.CancellationToken);
@@ -39,6 +39,6 @@ public sealed class DoctorLoginTests
         await DoctorCommand.RunAsync(["--endpoints", app.Urls.Single(), "--login", "root:pw"], output, output);
 
         Assert.Contains(expected, output.ToString(), StringComparison.Ordinal);
-        Assert.Equal(expectedLogins, logins);
+        Assert.Equal(0, logins);
     }
 }

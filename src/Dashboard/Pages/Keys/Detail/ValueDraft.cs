@@ -33,7 +33,7 @@ public sealed class ValueDraft
         string stored = isHex ? "" : Encoding.UTF8.GetString(TextMarks.Strip(replaced).Span);
         _baseSyntax = new(() => BaseSyntax.Of(replaced), LazyThreadSafetyMode.PublicationOnly);
         _textWithCarriageReturns = stored.Contains('\r', StringComparison.Ordinal) ? stored : null;
-        _hasOrderMark = !isHex && TextMarks.HasOrderMark(replaced.Span);
+        _hasOrderMark = TextMarks.HasOrderMark(replaced.Span);
         _isSpaced = IsCompact(stored, isSpaced: true);
         _isCompact = _isSpaced || IsCompact(stored, isSpaced: false);
         IsHex = isHex;
