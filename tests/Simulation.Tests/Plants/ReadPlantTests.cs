@@ -25,9 +25,10 @@ public sealed class ReadPlantTests(ITestOutputHelper output)
     [Fact]
     public void An_answer_that_confirms_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ConfirmedLaterRounds() }, [StaleRead]);
 
+    /// <summary>Here too, the member mostly stops before it serves a stale read.</summary>
     [Fact]
     public void An_answer_from_before_a_restart_is_caught() =>
-        FindOut(() => new Tampering { ReadRules = new AnswersFromBeforeRestart() }, [StaleRead], knownSeed: 131);
+        FindOut(() => new Tampering { ReadRules = new AnswersFromBeforeRestart() }, [StaleRead, FalseStop]);
 
     [Fact]
     public void A_comparison_with_a_later_round_is_caught() => FindOut(() => new Tampering { ReadRules = new ComparedLaterRounds() }, [FalseStop]);
