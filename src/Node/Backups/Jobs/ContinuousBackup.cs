@@ -169,7 +169,11 @@ internal sealed partial class ContinuousBackup(
         using var timeout = new CancellationTokenSource(StopTimeout, clock.Time);
         try
         {
-            RefreshKey();
+            if (ChainRules.NeedsListingAtStop(_state, Now) || ChainRules.HasPieceToSave(_state, Now))
+            {
+                RefreshKey();
+            }
+
             Ownership? place = ChainRules.NeedsListingAtStop(_state, Now) ? await surveyor.SurveyAloneAsync(timeout.Token) : null;
             switch (ChainRules.ChooseLastPiece(_state, Now, place))
             {
