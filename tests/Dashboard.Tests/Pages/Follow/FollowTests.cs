@@ -74,10 +74,30 @@ public sealed class FollowTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_takeover_fences_the_source_unless_told_otherwise_and_can_be_reversed()
+    public void A_takeover_waits_for_the_choice_of_a_fence_in_each_dialog()
     {
         IRenderedComponent<FollowPage> page = OpenPage();
         Button(page, "Take over…").Click();
+        page.Find("input[name=fence][value=true]").Change("true");
+        Button(page, "Cancel").Click();
+
+        Button(page, "Take over…").Click();
+        page.Find("input[name=confirm]").Input("take over");
+        Assert.True(Button(page, "Take over").HasAttribute("disabled"));
+        page.Find("dialog form").Submit();
+        Assert.Empty(_follow.Takeovers);
+
+        page.Find("input[name=fence][value=false]").Change("false");
+        page.Find("dialog form").Submit();
+        page.WaitForAssertion(() => Assert.False(Assert.Single(_follow.Takeovers).FencesSource), DashboardContext.Patience);
+    }
+
+    [Fact]
+    public void A_takeover_with_a_fence_blocks_the_source_and_can_be_reversed()
+    {
+        IRenderedComponent<FollowPage> page = OpenPage();
+        Button(page, "Take over…").Click();
+        page.Find("input[name=fence][value=true]").Change("true");
         page.Find("input[name=confirm]").Input("take over");
         page.Find("dialog form").Submit();
         page.WaitForAssertion(() => Assert.Equal(["refuses writes", "accepts writes"], page.FindAll(".pair .tag").Select(tag => tag.TextContent)));

@@ -88,6 +88,7 @@ public sealed class ChangingWorldJourneyTests(ChromiumFixture chromium)
         await using Window acting = await watching.OpenTabAsync();
         await acting.GoAsync("/ui/follow");
         await Button(acting, "Take over…").ClickAsync();
+        await acting.Page.GetByLabel("Block writes at the source first").CheckAsync();
         await acting.Page.Locator("input[name=confirm]").FillAsync("take over");
         await Button(acting, "Take over").ClickAsync();
         await Expect(note).ToHaveTextAsync("done");
