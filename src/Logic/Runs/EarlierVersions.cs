@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -6,7 +7,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Logic.Runs;
 
 /// <summary>Completes the plan of a restore from the history with the sizes and leases of the versions that it writes.</summary>
-/// <param name="keys">Reads values with their secrets, of which only the sizes are kept.</param>
+/// <param name="keys">Reads values with their secrets, of which only the sizes and digests are kept.</param>
 internal sealed class EarlierVersions(IKeyValueService keys, ILeaseService leases)
 {
     /// <summary>The leader confirms its role for each question, and concurrent questions share a confirmation.</summary>
@@ -26,6 +27,17 @@ internal sealed class EarlierVersions(IKeyValueService keys, ILeaseService lease
         }
 
         return completed;
+    }
+
+    /// <summary>Leaves out keys that have their earlier value and lease again, so that a repeated restore writes only what is missing.</summary>
+    public async Task<IReadOnlyList<PlannedKey>> LeaveOutEqualAsync(
+        IReadOnlyList<PlannedKey> plannedKeys, long revision, long currentRevision, CallContext call)
+    {
+        byte[][] changed = [.. plannedKeys.Where(static key => key.Change == PlannedChange.Changed).Select(static key => key.Key)];
+        List<Content?> earlier = await new KeyReader(keys, revision).ReadAsync(changed, Content.Of, call);
+        List<Content?> current = await new KeyReader(keys, currentRevision).ReadAsync(changed, Content.Of, call);
+        HashSet<byte[]> equal = [.. changed.Where((_, i) => earlier[i] == current[i])];
+        return [.. plannedKeys.Where(key => !equal.Contains(key.Key))];
     }
 
     /// <summary>Returns the leases that are known to have ended. The id 0, for no lease, is ignored.</summary>
@@ -62,4 +74,9 @@ internal sealed class EarlierVersions(IKeyValueService keys, ILeaseService lease
     }
 
     private sealed record EarlierVersion(int ValueBytes, long Lease);
+
+    private sealed record Content(string Digest, long Lease)
+    {
+        public static Content Of(KeyValue kv) => new(Convert.ToBase64String(SHA256.HashData(kv.Value.Span)), kv.Lease);
+    }
 }

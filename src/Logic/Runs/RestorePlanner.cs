@@ -35,7 +35,8 @@ internal sealed class RestorePlanner(IKeyBrowserService browser, EarlierVersions
             }
             while (cursor is not null);
 
-            return new BulkPlan(RunKind.Restore, currentRevision, await versions.AddToAsync(plannedKeys, revision, call))
+            IReadOnlyList<PlannedKey> differing = await versions.LeaveOutEqualAsync(plannedKeys, revision, currentRevision, call);
+            return new BulkPlan(RunKind.Restore, currentRevision, await versions.AddToAsync(differing, revision, call))
             {
                 RestoredRevision = revision,
                 Action = new RunAction { Restore = RunIntents.At(prefix, revision) },

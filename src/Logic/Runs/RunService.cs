@@ -47,6 +47,9 @@ internal sealed class RunService(
     /// <summary>Says in how many steps the plan would be written now, and why.</summary>
     public StepForecast Forecast(BulkPlan plan) => RunSteps.Forecast(plan, log.Limits);
 
+    /// <inheritdoc cref="RunSteps.FindFullFolder"/>
+    public string? FindFullFolder(BulkPlan plan) => RunSteps.FindFullFolder(plan, log.Limits);
+
     /// <summary>The rules for a caller of the REST API, which masks nothing.</summary>
     public async Task<KeyRules> RulesAsync(CallContext call) => new(await WriteRights.OfAsync(access, call), static _ => false)
     {

@@ -85,57 +85,36 @@ internal static class RunSteps
     public static StepForecast Forecast(BulkPlan plan, RunLimits limits)
     {
         PlannedKey[] ordered = Order(plan);
-        int count = 0;
-        for (int start = 0; start < ordered.Length; count++)
-        {
-            start += Next(plan, ordered, start, limits);
-        }
-
+        List<PlannedKey[]> steps = Split(plan, ordered, limits);
         StepSize whole = Fill(plan, ordered, limits, isWhole: true);
         StepLimit limit = limits.IsOtherCluster && whole.Limit == StepLimit.Request ? StepLimit.OtherCluster : whole.Limit;
         string? detail = limit == StepLimit.None ? null : Explain(limit, whole.Folder);
-        detail = WarnOfFullFolder(plan, limits) is { } full ? $"{full} {detail}".TrimEnd() : detail;
+        detail = FullFolders.Describe(plan, steps, limits) is { } full
+            ? $"{full} Otherwise the writes are refused. {detail}".TrimEnd()
+            : detail;
         if (Array.Find(ordered, key => EventBytesOf(key, plan, limits) > MaxEventBytes) is not { } large)
         {
-            return new StepForecast(count, limit, detail);
+            return new StepForecast(steps.Count, limit, detail);
         }
 
         string warning = $"With its previous value, the change of {KeyText.Format(large.Key)} alone is larger than 4 MiB. "
             + "It ends a watcher whose client accepts no more than that.";
-        return new StepForecast(count, detail is null ? StepLimit.Events : limit, $"{detail} {warning}".TrimStart());
+        return new StepForecast(steps.Count, detail is null ? StepLimit.Events : limit, $"{detail} {warning}".TrimStart());
     }
 
-    /// <summary>Names the first folder that the plan would make grow beyond its size limit; null for none.</summary>
-    private static string? WarnOfFullFolder(BulkPlan plan, RunLimits limits)
+    /// <summary>Says why a folder's size limit would end the run halfway; null if it would not. A single step is refused as a whole.</summary>
+    public static string? FindFullFolder(BulkPlan plan, RunLimits limits) =>
+        Split(plan, Order(plan), limits) is { Count: > 1 } steps ? FullFolders.Describe(plan, steps, limits) : null;
+
+    private static List<PlannedKey[]> Split(BulkPlan plan, PlannedKey[] ordered, RunLimits limits)
     {
-        Dictionary<LimitRow, (long Before, long Added)> folders = [];
-        foreach (PlannedKey key in plan.Writes)
+        List<PlannedKey[]> steps = [];
+        for (int start = 0; start < ordered.Length; start += steps[^1].Length)
         {
-            if (key.Change != PlannedChange.Unchanged)
-            {
-                Count(key.Key, exists: key.ModRevision > 0, key.IsPut ? key.ValueBytes : null);
-            }
-
-            if (plan.Removes && key.Source is { } source)
-            {
-                Count(source, exists: true, newValueBytes: null);
-            }
+            steps.Add(ordered[start..(start + Next(plan, ordered, start, limits))]);
         }
 
-        return folders.Where(folder => folder.Value.Added > 0 && folder.Value.Before + folder.Value.Added > folder.Key.MaxBytes)
-            .Select(folder => $"The folder {KeyText.Format(folder.Key.Folder.Span)} is limited to {Units.Bytes(folder.Key.MaxBytes)}, and would have "
-                + $"{Units.Bytes(folder.Value.Before + folder.Value.Added)}. The writes beyond that are refused: write fewer keys, or raise the limit.")
-            .FirstOrDefault();
-
-        void Count(byte[] name, bool exists, int? newValueBytes)
-        {
-            long overhead = limits.KeyOverheadBytes + name.Length;
-            foreach ((LimitRow limit, long liveBytes) in limits.SizesOf(name))
-            {
-                long added = (overhead + newValueBytes ?? 0) - (exists ? overhead + limits.ValueBytesOf(name) : 0);
-                folders[limit] = (liveBytes, folders.GetValueOrDefault(limit).Added + added);
-            }
-        }
+        return steps;
     }
 
     /// <summary>

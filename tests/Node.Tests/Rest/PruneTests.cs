@@ -135,6 +135,30 @@ public sealed class PruneTests(SyncHost host) : IClassFixture<SyncHost>
     }
 
     [Fact]
+    public async Task A_restore_that_was_cut_short_can_be_sent_again_and_then_writes_nothing()
+    {
+        long target = await host.ResetAsync("/app/a=1", "/app/b=1");
+        long planned = await host.PutAsync("/app/a=2", "/app/b=2");
+        await host.PutAsync("/app/a=1");
+        string restore = $"POST restore//app?revision={target}&unchangedSince={planned}";
+
+        Assert.Equal(["/app/b update"], (await host.SendAsync(restore)).Keys);
+        Assert.Empty((await host.SendAsync(restore)).Keys);
+        Assert.Equal("/app/a=1 /app/b=1", await host.AllAsync());
+    }
+
+    [Fact]
+    public async Task A_restore_gives_an_equal_value_its_lease_back()
+    {
+        await host.ResetAsync();
+        await host.PutLeasedAsync("/app/worker", "up");
+        long target = await host.PutAsync("/other=1");
+        await host.PutAsync("/app/worker=up");
+
+        Assert.Equal(["/app/worker update"], (await host.SendAsync($"POST restore//app?revision={target}")).Keys);
+    }
+
+    [Fact]
     public async Task A_restore_takes_a_time()
     {
         long now = await host.ResetAsync("/app/a=1");

@@ -40,6 +40,30 @@ public sealed class RunGuardsTests(SyncHost host) : IClassFixture<SyncHost>
         Assert.Contains($"since revision {planned}: {named}. ", answer["detail"], StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(20, 20_000, null)]
+    [InlineData(20, 19_999, "Write fewer keys")]
+    [InlineData(12, 19_000, null)]
+    [InlineData(12, 18_999, "before later steps free space")]
+    public async Task A_folder_limit_stops_a_request_of_several_steps_before_the_first(int keptKeys, int maxBytes, string? remedy)
+    {
+        // With its name and its overhead, each key takes 1,000 bytes. The rate ends a step after five puts.
+        string value = new('v', 1000 - 64 - "/full/10".Length);
+        await host.ResetAsync([.. Enumerable.Range(10, 9).Select(i => $"/full/{i}={value}")]);
+        string before = await host.AllAsync();
+        Assert.Equal(200, (await host.SendAsync("PUT limits//full/", $$"""{"maxBytes":{{maxBytes}},"maxWritesPerSecond":10}""")).Status);
+        string file = JsonSerializer.Serialize(Enumerable.Range(30 - keptKeys, keptKeys).ToDictionary(i => $"{i}", _ => value));
+
+        SyncAnswer plan = await host.SendAsync("POST import//full?overwrite&prune&dryRun", file);
+        SyncAnswer answer = await host.SendAsync("POST import//full?overwrite&prune", file);
+        await host.SendAsync("DELETE limits//full/");
+
+        Assert.Equal(remedy is not null, plan["steps"]!.Contains("would have", StringComparison.Ordinal));
+        Assert.Equal(remedy is null ? "200 " : "507 folder_full", answer.Error);
+        Assert.Equal(remedy is not null, before == await host.AllAsync());
+        Assert.Contains(remedy ?? "", answer["detail"] ?? "", StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_replacement_is_guarded_too_and_its_error_lists_all_keys()
     {

@@ -82,7 +82,7 @@ internal sealed class RestoreRoutes(
         byte[] prefix = isAnyPrefix ? call.Key : KeyFolder.Of(call.Key);
         BackupComparison? backup = call.Query.Has("revision") ? null : await CompareBackupAsync(prefix, call);
         BulkPlan plan = backup is null ? await PlanFromHistoryAsync(prefix, call) : BackupRestorePlanner.Plan(prefix, backup);
-        plan = await guards.CheckAsync(keys, plan, isDryRun);
+        plan = await guards.CheckAsync(keys, runs, plan, isDryRun);
         BulkRunner? run = isDryRun ? null : await RunRoutes.RunAsync(runs, plan, call);
         guards.RequireNoneSkipped(run);
         RestoreResultBody answer = new(

@@ -187,7 +187,7 @@ internal sealed class SearchRoutes(
         ReplacePlanner planner, ReplaceSearch search, RunGuards guards, ImportOptions options, RestCall call)
     {
         ReplacePlan planned = await planner.PlanAsync(search, conversions.MostBytes, call.Context);
-        BulkPlan plan = await guards.CheckAsync(keys, planned.Plan, options.IsDryRun);
+        BulkPlan plan = await guards.CheckAsync(keys, runs, planned.Plan, options.IsDryRun);
         FolderImport writes = await _transfer.PrepareAsync(plan, options, call.Context);
         await TransferRoutes.AdmitAsync(writes, call);
         return (planned, writes);

@@ -212,7 +212,8 @@ internal sealed class TransferRoutes(
         string fileName, ByteString body, ImportOptions options, RunGuards guards, RestCall call)
     {
         (BulkPlan plan, KeyFile file) = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
-        FolderImport import = await _transfer.PrepareAsync(await guards.CheckAsync(keys, plan, options.IsDryRun), options, call.Context);
+        plan = await guards.CheckAsync(keys, runs, plan, options.IsDryRun);
+        FolderImport import = await _transfer.PrepareAsync(plan, options, call.Context);
         await AdmitAsync(import, call);
         return (import, file);
     }

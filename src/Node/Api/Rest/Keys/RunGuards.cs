@@ -43,8 +43,8 @@ internal sealed class RunGuards
         "invalid", "What to do with valid values that would become invalid. Without it, they stop the whole request.", "keep", "write");
 
     /// <summary>Returns the plan to run, or to show.</summary>
-    /// <exception cref="ProblemException">A key has changed, or a value would become invalid.</exception>
-    public async Task<BulkPlan> CheckAsync(IKeyValueService keys, BulkPlan plan, bool isDryRun)
+    /// <exception cref="ProblemException">A key has changed, a value would become invalid, or a folder would be full.</exception>
+    public async Task<BulkPlan> CheckAsync(IKeyValueService keys, RunService runs, BulkPlan plan, bool isDryRun)
     {
         if (_invalid == "keep")
         {
@@ -66,6 +66,11 @@ internal sealed class RunGuards
                 $"{KeyText.Format(broken.Key)} would {(broken.IsUnchecked ? "be too long to check as" : "no longer be valid")} "
                 + $"{SyntaxLanguage.Name(broken.Breaks!.Value)}, so nothing was written. "
                 + "dryRun lists all such keys. Add invalid=keep to leave them out, or invalid=write to write them too.");
+        }
+
+        if (!isDryRun && runs.FindFullFolder(plan) is { } full)
+        {
+            throw new ProblemException(507, "folder_full", $"Nothing was written. {full}");
         }
 
         return plan;
