@@ -33,12 +33,21 @@ public sealed class GuideTests
         """
         # A hotfix after the plan stops the apply, and broken JSON stops the plan.
         plan > /dev/null && root keys/config/shop/db.json -X PUT -d '{"host": "hotfix"}' || exit 1
+        cp applied-plan.json last-success.json
         apply 2> errors && exit 1
+        cmp applied-plan.json last-success.json && ! wait_for_watchers 1 || exit 1
         grep '"code":"changed"' errors && root keys/config/shop/db.json | grep hotfix || exit 1
 
         # An apply that is repeated, as after a lost answer, still waits for the watchers.
         plan && apply && apply && rm -f watchers.json && wait_for_watchers 1 && test -s watchers.json || exit 1
         check_drift && plan && apply && wait_for_watchers 1 || exit 1
+
+        # A commit after the plan stops the apply, and a compaction after it does not stop the wait.
+        echo Open > shop/banner.txt && git add shop && git commit --quiet -m Open && ! apply && plan && apply || exit 1
+        echo Closed > shop/banner.txt && git commit --quiet --all -m Closed && plan || exit 1
+        root keys/other -X PUT -d 1 && etcdctl --user $LOGIN compact "$(root keys/other -X PUT -d 2 | jq .revision)" || exit 1
+        apply && wait_for_watchers 1 || exit 1
+
         echo '{"host": ' > shop/db.json && git commit --quiet --all -m Broken
         plan > printed && exit 1
         grep 'update config/shop/db.json, invalid json' printed
@@ -61,6 +70,9 @@ public sealed class GuideTests
             is_scraped() { curl --silent localhost:9090/api/v1/targets | grep -q scrapeUrl; }
             is_forgotten() { ! is_scraped; }
             root keys/services/shop/a -X DELETE && eventually is_registered || exit 1
+            has_lease() { root keys/services/shop/a --include | grep -qi ^etcd-lease; }
+            root keys/services/shop/a -X PUT -d edited && eventually has_lease || exit 1
+            for key in services/shop/ 'services/shop/b#1'; do sh register.sh "$key" {} http://localhost:8080/health && exit 1; done
             rm site/health && eventually is_gone && eventually is_forgotten || exit 1
             touch site/health && eventually is_registered || exit 1
             kill $registration; wait $registration
