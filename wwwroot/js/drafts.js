@@ -13,6 +13,9 @@
   // Names of drafts that were saved or discarded. Their fields are removed later, and must not store the draft again.
   const done = new Set();
 
+  // The drafts that the node has asked for. They stay until it confirms that it has them, because it can fail before.
+  const taken = new WeakSet();
+
   // The drafts that another member has got. It may save or discard them, so they must not return here.
   let sent = [];
 
@@ -47,8 +50,8 @@
   const lossName = "lost-action";
   const lossDrafts = (kind) => (kind ? [{ name: lossName, text: kind, note: "", quiet: true }] : []);
   // A page takes its drafts when it becomes live. Until then they count instead of its fields, unless the user has typed there.
-  const isWaiting = (item) => !("live" in document.documentElement.dataset)
-    && ![...document.querySelectorAll("[data-early-input]")].some((field) => field.dataset.draft === item.name);
+  const isWaiting = (item) => taken.has(item) || (!("live" in document.documentElement.dataset)
+    && ![...document.querySelectorAll("[data-early-input]")].some((field) => field.dataset.draft === item.name));
   // Includes the drafts of pages that the user has left.
   const all = () => {
     const waiting = drafts.filter(isWaiting);
@@ -74,15 +77,23 @@
     from,
     hasDrafts: drafts.some(isTyped),
 
-    // Returns and removes the draft of a field, with its note.
+    // Returns the draft of a field, with its note.
     take(name) {
       done.delete(name);
       const found = drafts.find((item) => item.name === name);
-      drafts = drafts.filter((item) => item !== found);
-      if (from && found?.focused) {
+      if (!found) {
+        return null;
+      }
+      taken.add(found);
+      if (from && found.focused) {
         focusWhenShown(name);
       }
-      return found ? [found.text, found.note] : null;
+      return [found.text, found.note];
+    },
+
+    // The field now has the text of a draft that was taken, or a newer one.
+    release(name) {
+      drafts = drafts.filter((item) => item.name !== name || !taken.has(item));
     },
 
     find: (name) => drafts.find((item) => item.name === name),
@@ -99,7 +110,10 @@
     },
 
     // The user edits the field again.
-    begin: (name) => done.delete(name),
+    begin(name) {
+      done.delete(name);
+      this.release(name);
+    },
 
     drop(name) {
       done.add(name);
@@ -178,6 +192,7 @@
 
   const loss = window.webetcdDrafts.take(lossName);
   if (loss) {
+    webetcdDrafts.release(lossName);
     webetcdActions.showLoss(loss[0]);
   }
 

@@ -347,6 +347,7 @@
   // Called by pages.
   window.webetcd = {
     takeDraft: (name) => webetcdDrafts.take(name),
+    releaseDraft: (...names) => names.forEach((name) => webetcdDrafts.release(name)),
     listDrafts: (prefix) => webetcdDrafts.list(prefix),
     dropDraft: (...names) => names.forEach((name) => webetcdDrafts.drop(name)),
     // Returns before the page unloads. A call that the node waits for in vain would end its circuit with an error.

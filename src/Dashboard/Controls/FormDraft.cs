@@ -17,6 +17,7 @@ internal static class FormDraft
         }
 
         string[]?[] others = await Task.WhenAll(names.Skip(1).Select(TakeAsync));
+        script.Post("webetcd.releaseDraft", [.. names]);
         return (note, [text, .. others.Select(other => other?[0])]);
 
         async Task<string[]?> TakeAsync(string name) => await script.InvokeAsync<string[]?>("webetcd.takeDraft", name);

@@ -39,6 +39,29 @@ public sealed class DraftJourneyTests(ChromiumFixture chromium)
     }
 
     [Fact]
+    public async Task A_draft_that_never_reaches_the_node_returns_with_the_next_load()
+    {
+        await using RealNode node = await RealNode.StartBusyAsync();
+        await using CutPage tab = await CutPage.OpenAsync(chromium, node);
+        await tab.EditAsync("app", "old");
+        await tab.Value.FillAsync("typed");
+
+        // On the next load, the browser hands out the draft, but its answer never arrives.
+        await tab.Page.AddInitScriptAsync("""
+            if (!sessionStorage.wasTaken) {
+              const takeDraft = (name) => new Promise(() => { sessionStorage.wasTaken = webetcdDrafts.take(name)[0]; });
+              let calls;
+              Object.defineProperty(window, "webetcd", { get: () => calls, set: (given) => { calls = { ...given, takeDraft }; } });
+            }
+            """);
+        await tab.Page.ReloadAsync();
+        await tab.Page.WaitForFunctionAsync("() => sessionStorage.wasTaken === 'typed' && document.documentElement.dataset.live");
+
+        await tab.Page.ReloadAsync();
+        await Expect(tab.Value).ToHaveValueAsync("typed");
+    }
+
+    [Fact]
     public async Task The_editor_keeps_its_expiry_and_a_link_needs_a_connection()
     {
         await using RealNode node = await RealNode.StartBusyAsync();
