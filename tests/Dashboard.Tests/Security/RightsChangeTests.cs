@@ -77,6 +77,14 @@ public sealed class RightsChangeTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task The_keys_of_an_open_palette_follow()
+    {
+        IRenderedComponent<CommandPalette> palette = _context.Render<CommandPalette>();
+        await palette.InvokeAsync(() => palette.Find("input").InputAsync(new ChangeEventArgs { Value = "shop/p" }));
+        await AssertFollowsAsync(palette, "shop/price");
+    }
+
+    [Fact]
     public Task The_measured_space_follows() => AssertFollowsAsync(_context.Open<StoragePage>("/ui/storage?space=all"), "shop/price");
 
     [Fact]

@@ -1,6 +1,8 @@
 using Bunit;
 using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Users.Sharing;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Protos;
 
@@ -47,6 +49,23 @@ public sealed class ShareTests : IAsyncDisposable
         string done = dialog.WaitForElement(".sharing__done").TextContent;
         Assert.Equal(writes, done.Contains("bob can still change keys there, by the role dev.", StringComparison.Ordinal));
         Assert.Equal(!writes, done.Contains("bob has no password", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_open_dialog_follows_the_roles_of_other_users()
+    {
+        SteppingTime time = new();
+        _context.Services.AddSingleton<TimeProvider>(time);
+        IRenderedComponent<ShareDialog> dialog = Open("shop/");
+        Assert.DoesNotContain("ann", dialog.Find(".sharing__now").TextContent, StringComparison.Ordinal);
+
+        _context.Access.AddRole("dev", new Permission { Key = ByteString.CopyFromUtf8("shop/"), RangeEnd = ByteString.CopyFromUtf8("shop0") });
+        _context.Access.AddUser("ann", true, "dev");
+        time.Step(TimeSpan.FromSeconds(6));
+
+        dialog.WaitForAssertion(
+            () => Assert.Contains("ann can read, by the role dev", dialog.Find(".sharing__now").TextContent, StringComparison.Ordinal),
+            DashboardContext.Patience);
     }
 
     [Fact]

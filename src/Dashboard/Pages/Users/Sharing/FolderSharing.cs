@@ -28,6 +28,21 @@ internal sealed class FolderSharing(IAuthService auth, IAccessService access)
 
     public Task<bool> LoadAsync(CallContext call) => TryAsync(async () => Overview = await access.OverviewAsync(call));
 
+    /// <summary>Reads again without being asked, so it leaves <see cref="Problem"/> and the answer to a newer action alone.</summary>
+    public async Task RefreshAsync(CallContext call)
+    {
+        AccessOverview? before = Overview;
+        try
+        {
+            AccessOverview read = await access.OverviewAsync(call);
+            Overview = ReferenceEquals(Overview, before) ? read : Overview;
+        }
+        catch (EtcdException)
+        {
+            // The page itself reports a lost quorum or an ended session.
+        }
+    }
+
     /// <summary>Lets a user read a folder, or also change it, and creates the user if necessary. Replaces what was shared with the user before.</summary>
     /// <returns>False if a call failed. The same call can then be repeated.</returns>
     public Task<bool> ShareAsync(SharedFolder folder, string person, bool mayWrite, CallContext call) => TryAsync(async () =>
