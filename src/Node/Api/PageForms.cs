@@ -61,7 +61,7 @@ internal static class PageForms
 
     private static string PeerOf(HttpContext http) => $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}";
 
-    private static Task RefuseAsync(HttpContext http, int status, string reason)
+    public static Task RefuseAsync(HttpContext http, int status, string reason)
     {
         http.Response.StatusCode = status;
         http.Response.ContentType = "text/plain; charset=utf-8";

@@ -8,10 +8,12 @@ namespace WebEtcd.Node.Api;
 /// </summary>
 internal static class PageRenders
 {
+    public static bool IsPage(HttpRequest request) => HttpMethods.IsGet(request.Method) && request.Path.StartsWithSegments("/ui");
+
     public static RequestDelegate Limit(RequestDelegate next)
     {
         SemaphoreSlim slots = new(Math.Max(1, PoolThreads.Count / 2));
-        return http => HttpMethods.IsGet(http.Request.Method) && http.Request.Path.StartsWithSegments("/ui") ? RenderAsync(http) : next(http);
+        return http => IsPage(http.Request) ? RenderAsync(http) : next(http);
 
         async Task RenderAsync(HttpContext http)
         {

@@ -84,7 +84,7 @@ internal static class ApiHosting
         app.MapOperations();
         app.MapFallback("{**path}", LazyPipeline.Of(app, pipeline =>
         {
-            pipeline.Use(PageForms.AdmitAsync).Use(PageRenders.Limit);
+            pipeline.Use(PageForms.AdmitAsync).Use(PageLoads.Limit).Use(PageRenders.Limit);
             if (usesAuthorization)
             {
                 pipeline.UseAuthorization();

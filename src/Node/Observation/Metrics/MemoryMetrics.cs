@@ -32,9 +32,13 @@ internal static class MemoryMetrics
         yield return MetricFamily.Counters(
             "webetcd_memory_share_refused_total", "How often a share refused or aborted work.", PerShare(share => share.Refused));
         yield return MetricFamily.Gauge(
-            "webetcd_value_requests_running", "Searches, files and requests for large values that are admitted.", static () => FairGate.Running);
+            "webetcd_value_requests_running",
+            "Searches, files, page loads and requests for large values that are admitted.",
+            static () => FairGate.Running);
         yield return MetricFamily.Gauge(
-            "webetcd_value_requests_waiting", "Searches, files and requests for large values that wait for admission.", static () => FairGate.Waiting);
+            "webetcd_value_requests_waiting",
+            "Searches, files, page loads and requests for large values that wait for admission.",
+            static () => FairGate.Waiting);
     }
 }
 
