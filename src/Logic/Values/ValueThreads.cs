@@ -19,6 +19,8 @@ internal static class ValueThreads
 
     private static readonly Lazy<SemaphoreSlim> Slots = new(static () => new SemaphoreSlim(SlotCount));
 
+    private static readonly AsideThreads Aside = new(idleTime: TimeSpan.FromMilliseconds(100));
+
     /// <summary>It is also the lock of <see cref="s_hasThread"/>.</summary>
     private static readonly LinkedList<Action> Queue = [];
     private static bool s_hasThread;
@@ -117,12 +119,12 @@ internal static class ValueThreads
         return RunAs(new Caller(Place.PoolWithSlot, cancellation), work);
     }
 
-    /// <summary>Runs work of any length on a new thread. It is not repeated. The caller must be admitted, which bounds these threads.</summary>
+    /// <summary>Runs work of any length on a thread of its own. It is not repeated. The caller must be admitted, which bounds these threads.</summary>
     public static Task<T> RunAsideAsync<T>(Func<T> work, CancellationToken cancellation) => Task.Factory.StartNew(
         () => RunAs(new Caller(Place.Aside, cancellation), work),
         cancellation,
-        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-        TaskScheduler.Default);
+        TaskCreationOptions.HideScheduler | TaskCreationOptions.RunContinuationsAsynchronously,
+        Aside);
 
     /// <summary>
     /// Runs the work with the turn. The task needs no thread of the pool to complete, so a caller may block for it. It never completes
