@@ -65,6 +65,20 @@ public sealed class RunGuardsTests(SyncHost host) : IClassFixture<SyncHost>
     }
 
     [Fact]
+    public async Task A_limit_that_is_set_during_a_request_ends_it_with_the_revisions_that_it_has_written()
+    {
+        long before = await host.ResetAsync();
+        int steps = 0;
+        host.Bench.BeforeStep = _ => ++steps == 3 ? host.SendAsync("PUT limits//late/", """{"maxBytes":1300000}""") : Task.CompletedTask;
+        string file = JsonSerializer.Serialize("abc".ToDictionary(name => $"{name}", _ => new string('v', 600_000)));
+
+        SyncAnswer cut = await host.SendAsync("POST import//late", file);
+        await host.SendAsync("DELETE limits//late/");
+
+        Assert.Equal(("507 folder_full", $"{before + 1}", $"{before + 2}"), (cut.Error, cut["firstRevision"], cut["lastRevision"]));
+    }
+
+    [Fact]
     public async Task A_replacement_is_guarded_too_and_its_error_lists_all_keys()
     {
         long planned = await host.ResetAsync("/app/a=old");

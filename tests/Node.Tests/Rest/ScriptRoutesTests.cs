@@ -10,7 +10,6 @@ using WebEtcd.Node.Fairness;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
-using WebEtcd.Shared.Services;
 using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Rest;
@@ -73,7 +72,7 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
-    public async Task A_dry_run_explains_its_steps_and_a_run_names_its_revisions_also_with_an_error()
+    public async Task A_dry_run_explains_its_steps_and_a_run_names_its_revisions()
     {
         string file = JsonSerializer.Serialize("abc".ToDictionary(name => $"{name}", _ => new string('v', 600_000)));
         Answer dryRun = await SendAsync("POST", "import/big?dryRun", file);
@@ -84,11 +83,6 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Answer done = await SendAsync("POST", "import/big", file);
         Assert.Equal(("1", "2", "4"), (done["revision"], done["firstRevision"], done["lastRevision"]));
         Assert.False((await SendAsync("POST", "import/big", file)).Json.TryGetProperty("lastRevision", out _));
-
-        FolderLimit limit = new("full/"u8.ToArray(), 1_300_000, 0, ReportsOnly: false);
-        await _node.Get<ILimitService>().SetAsync(limit, await _node.LoginAsync("root", "rpw"));
-        Answer cut = await SendAsync("POST", "import/full", file);
-        Assert.Equal(("folder_full", "5", "6"), (cut["code"], cut["firstRevision"], cut["lastRevision"]));
     }
 
     [Fact]
