@@ -77,6 +77,8 @@ public sealed class RequestCountTests
     [Theory]
     [InlineData("peer URLs", "0A0161")]
     [InlineData("unknown fields", "7A0161")]
+    [InlineData("the field after the last", "1800")]
+    [InlineData("the highest field number", "F8FFFFFF0F00")]
     [InlineData("unknown groups", "7B7C")]
     [InlineData("fields in a group", "7B10007C")]
     [InlineData("numbers in place of strings", "0801")]
@@ -84,7 +86,7 @@ public sealed class RequestCountTests
     public void The_count_covers_what_the_library_allocates(string kind, string hex)
     {
         byte[] message = Repeat(hex, 10_000);
-        long counted = ProtobufCount.BytesOf(new(message), MemberAddRequest.Descriptor, MaxOps);
+        long counted = ProtobufCount.BytesOf(new(message), MessageShape.Of(MemberAddRequest.Descriptor), MaxOps);
         MemberAddRequest.Parser.ParseFrom(message);
         long before = GC.GetAllocatedBytesForCurrentThread();
         MemberAddRequest.Parser.ParseFrom(message);
@@ -99,7 +101,7 @@ public sealed class RequestCountTests
         byte[] json = Encoding.UTF8.GetBytes(JsonFormatter.Default.Format(request));
         const long Expected = ObjectCount.BytesPerObject + (5000 * ObjectCount.BytesPerNumber);
 
-        Assert.Equal(Expected, ProtobufCount.BytesOf(new(request.ToByteArray()), WatchRequest.Descriptor, MaxOps));
+        Assert.Equal(Expected, ProtobufCount.BytesOf(new(request.ToByteArray()), MessageShape.Of(WatchRequest.Descriptor), MaxOps));
         Assert.Equal(Expected, JsonCount.BytesOf(json, WatchRequest.Descriptor, null, MaxOps));
     }
 

@@ -78,7 +78,7 @@ internal ref struct JsonCount
     {
         if (field.FieldType == FieldType.Message)
         {
-            count.Add(field, CountMessage(field.MessageType, names: null, depth + 1), _maxTxnOps);
+            count.Add(ObjectCount.TxnListOf(field), CountMessage(field.MessageType, names: null, depth + 1), _maxTxnOps);
             return;
         }
 

@@ -35,19 +35,19 @@ internal struct ObjectCount
         }
     }
 
+    /// <summary>The number of a field of a transaction, and 0 for the fields of other messages.</summary>
+    public static int TxnListOf(FieldDescriptor field) => field.ContainingType == TxnRequest.Descriptor ? field.FieldNumber : 0;
+
     /// <summary>Adds a message in a field of this one.</summary>
+    /// <param name="txnList">See <see cref="TxnListOf"/>.</param>
     /// <exception cref="EtcdException">A transaction has too many operations.</exception>
-    public void Add(FieldDescriptor field, in ObjectCount nested, int maxTxnOps)
+    public void Add(int txnList, in ObjectCount nested, int maxTxnOps)
     {
         Bytes += BytesPerObject + nested.Bytes;
         _nestedOps = Math.Max(_nestedOps, nested.Ops);
-        if (field.ContainingType == TxnRequest.Descriptor)
-        {
-            _compares += field.FieldNumber == TxnRequest.CompareFieldNumber ? 1 : 0;
-            _successOps += field.FieldNumber == TxnRequest.SuccessFieldNumber ? 1 : 0;
-            _failureOps += field.FieldNumber == TxnRequest.FailureFieldNumber ? 1 : 0;
-        }
-
+        _compares += txnList == TxnRequest.CompareFieldNumber ? 1 : 0;
+        _successOps += txnList == TxnRequest.SuccessFieldNumber ? 1 : 0;
+        _failureOps += txnList == TxnRequest.FailureFieldNumber ? 1 : 0;
         if (Ops > maxTxnOps)
         {
             throw new EtcdException(EtcdErrors.TooManyOps);

@@ -20,10 +20,10 @@ internal ref struct ProtobufCount
     }
 
     /// <exception cref="EtcdException">A transaction has too many operations.</exception>
-    public static long BytesOf(in ReadOnlySequence<byte> message, MessageDescriptor type, int maxTxnOps) =>
+    public static long BytesOf(in ReadOnlySequence<byte> message, MessageShape type, int maxTxnOps) =>
         new ProtobufCount(message, maxTxnOps).Count(type, message.Length, depth: 0).Bytes;
 
-    private ObjectCount Count(MessageDescriptor type, long end, int depth)
+    private ObjectCount Count(MessageShape type, long end, int depth)
     {
         ObjectCount.RequireDepth(depth);
         ObjectCount count = default;
@@ -33,13 +33,13 @@ internal ref struct ProtobufCount
         {
             uint tag = ReadVarint();
             WireFormat.WireType wireType = WireFormat.GetTagWireType(tag);
-            FieldDescriptor? field = openGroups == 0 ? type.FindFieldByNumber(WireFormat.GetTagFieldNumber(tag)) : null;
+            FieldShape? field = openGroups == 0 ? type.Find(WireFormat.GetTagFieldNumber(tag)) : null;
             bool hasLength = wireType == WireFormat.WireType.LengthDelimited;
             long length = Math.Min(ReadLength(wireType), _reader.Remaining);
-            if (hasLength && field is { FieldType: FieldType.Message })
+            if (hasLength && field is { Message: { } message })
             {
-                ObjectCount nested = Count(field.MessageType, _reader.Consumed + length, depth + 1);
-                count.Add(field, nested, _maxTxnOps);
+                ObjectCount nested = Count(message, _reader.Consumed + length, depth + 1);
+                count.Add(field.TxnList, nested, _maxTxnOps);
                 if (!field.IsRepeated)
                 {
                     // The library merges a field that comes again into a copy of the earlier ones, which takes quadratic time.
@@ -59,10 +59,10 @@ internal ref struct ProtobufCount
     }
 
     /// <summary>The library keeps an unknown field as an object, and so a known one with another wire type.</summary>
-    private static long BytesOf(FieldDescriptor? field, WireFormat.WireType wireType, long length) => (field, wireType) switch
+    private static long BytesOf(FieldShape? field, WireFormat.WireType wireType, long length) => (field, wireType) switch
     {
-        ({ IsRepeated: false, FieldType: FieldType.Bytes or FieldType.String }, WireFormat.WireType.LengthDelimited) => 0,
-        ({ FieldType: FieldType.Bytes or FieldType.String or FieldType.Message }, _) => ObjectCount.BytesPerObject,
+        ({ IsRepeated: false, Type: FieldType.Bytes or FieldType.String }, WireFormat.WireType.LengthDelimited) => 0,
+        ({ Type: FieldType.Bytes or FieldType.String or FieldType.Message }, _) => ObjectCount.BytesPerObject,
         ({ IsRepeated: false }, WireFormat.WireType.Varint) => 0,
         ({ IsRepeated: true }, WireFormat.WireType.LengthDelimited) => length * ObjectCount.BytesPerNumber,
         _ => ObjectCount.BytesPerObject,

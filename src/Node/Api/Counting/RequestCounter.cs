@@ -25,7 +25,7 @@ internal readonly struct RequestCounter(RequestObjects objects, int maxTxnOps)
             return null;
         }
 
-        MessageDescriptor type = TypeOf<T>.Descriptor ??= parser.ParseFrom(ReadOnlySpan<byte>.Empty).Descriptor;
+        MessageShape type = TypeOf<T>.Shape ??= MessageShape.Of(parser.ParseFrom(ReadOnlySpan<byte>.Empty).Descriptor);
         return objects.Reserve(ProtobufCount.BytesOf(message, type, maxTxnOps));
     }
 
@@ -40,6 +40,6 @@ internal readonly struct RequestCounter(RequestObjects objects, int maxTxnOps)
 
     private static class TypeOf<T>
     {
-        public static MessageDescriptor? Descriptor { get; set; }
+        public static MessageShape? Shape { get; set; }
     }
 }
