@@ -119,8 +119,16 @@ internal static class TextTargets
         string? replaced = null;
         if (Target.Accepts<EtcdException>(() => replaced = Replaced("<$0>", isPattern: true, int.MaxValue)))
         {
-            Assert.Equal(SearchPattern.Parse(find, true, matchesCase)!.Untimed.Replace(text, "<$0>"), replaced);
+            var hidden = HiddenMarks.Of(find, isPattern: true);
+            Assert.Equal(SearchPattern.Parse(find, true, matchesCase)!.Untimed.Replace(Without(hidden, text), "<$0>"), Without(hidden, replaced!));
+            Assert.Equal(text.Where(letter => letter is not ('<' or '>')), replaced!.Where(letter => letter is not ('<' or '>')));
         }
+    }
+
+    private static string Without(HiddenMarks hidden, string text)
+    {
+        string rest = hidden.OrderMark && text.StartsWith('\uFEFF') ? text[1..] : text;
+        return hidden.Returns ? rest.Replace("\r\n", "\n", StringComparison.Ordinal) : rest;
     }
 
     /// <summary>A page that follows its own link must arrive at that link.</summary>
