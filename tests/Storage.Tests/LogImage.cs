@@ -84,6 +84,15 @@ internal sealed class LogImage : IWalPages
         return new LogImage(Geometry, copy);
     }
 
+    /// <summary>Ends with one record at the start of the next page.</summary>
+    internal LogImage WithRecordOnNextPage(int skippedRecords, uint crcChange)
+    {
+        LogImage copy = WithZeros(0, 0);
+        long address = (Geometry.PageOf(End.Address) + 1) << Geometry.PageBits;
+        copy.Add(new WalPosition(address, End.PreviousCrc ^ crcChange, (ulong)((long)End.NextLsn + skippedRecords)), durable: 0, [1]);
+        return copy;
+    }
+
     /// <summary>Random sectors from an address on are lost. Of the first one, the data before the address stays.</summary>
     internal LogImage LoseSectors(long from, Random random)
     {

@@ -33,6 +33,19 @@ public sealed class WalDamageTests
         }
     }
 
+    [Theory]
+    [InlineData(0, 0, "continues")]
+    [InlineData(0, 1, "damage")]
+    [InlineData(-1, 1, "damage")]
+    [InlineData(1, 1, "torn")]
+    public void A_last_record_of_another_log_is_damage_unless_records_before_it_may_be_torn(int skippedRecords, uint crcChange, string expected)
+    {
+        LogImage log = LogImage.Write(s_geometry, 1000, seed: 6).WithRecordOnNextPage(skippedRecords, crcChange);
+        WalScanResult result = default;
+        Exception? error = Record.Exception(() => log.Scan(WalPosition.Start, out result));
+        Assert.Equal(expected, StorageException.FindDamage(error) is not null ? "damage" : result.HasIncompleteWrite ? "torn" : "continues");
+    }
+
     [Fact]
     public void A_flip_in_the_last_record_is_found_although_nothing_follows_it()
     {

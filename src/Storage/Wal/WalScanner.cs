@@ -210,8 +210,8 @@ internal sealed class WalScanner
             return state == RecordState.Corrupt ? throw Damage(next << _geometry.PageBits, "the record is damaged") : false;
         }
 
-        WalFrame.Fields fields = WalFrame.Decode(_nextPage.AsSpan(WalFrame.PrefixBytes, length));
-        if (fields.Lsn != position.NextLsn || fields.PreviousCrc != position.PreviousCrc)
+        // A torn write can lose the records before this one. Any other break of the chain is damage, which AcceptFrame reports.
+        if (WalFrame.Decode(_nextPage.AsSpan(WalFrame.PrefixBytes, length)).Lsn > position.NextLsn)
         {
             return false;
         }

@@ -30,13 +30,16 @@ internal sealed record FileDamage(string Path, DamageKind Kind, int Offset, byte
 
     /// <summary>Whether only the end of the WAL may be gone, in a way that no later record reveals.</summary>
     public bool MayShortenLog => IsIn("raft.wal.")
-        && Kind is DamageKind.Missing or DamageKind.Older or DamageKind.Zeros or DamageKind.ZeroEnd or DamageKind.Empty;
+        && (CopiesZeros || Kind is DamageKind.Missing or DamageKind.Older or DamageKind.Zeros or DamageKind.ZeroEnd or DamageKind.Empty);
 
     /// <summary>Whether zeros reach the end of a page of the store, and are too few to prove that records are lost.</summary>
     public bool MayLookLikePadding => IsIn("rev.log.")
         && Kind is DamageKind.Zeros or DamageKind.ZeroEnd
         && PageBytes - (Offset % PageBytes) is var rest and < MaxRecordBytes
         && !Content.AsSpan(Offset, Math.Min(rest, Content!.Length - Offset)).ContainsAnyExcept((byte)0);
+
+    /// <summary>Whether a repeated sector had only zeros, and has replaced one with data.</summary>
+    private bool CopiesZeros { get; init; }
 
     /// <param name="older">The same directory at an earlier time.</param>
     /// <param name="foreign">The directory of another cluster, after the same requests.</param>
@@ -76,12 +79,15 @@ internal sealed record FileDamage(string Path, DamageKind Kind, int Offset, byte
             };
             if (content is null || (!content.AsSpan().SequenceEqual(intact) && (content.Length > 0 || kind == DamageKind.Empty)))
             {
-                return new FileDamage(path, kind, offset, content);
+                return new FileDamage(path, kind, offset, content) { CopiesZeros = kind == DamageKind.Repeat && ClearsSector(intact, content!) };
             }
         }
     }
 
     public override string ToString() => $"{Kind} at {Offset} of {Path}";
+
+    private static bool ClearsSector(byte[] intact, byte[] content) => intact.Chunk(SectorBytes).Zip(content.Chunk(SectorBytes))
+        .Any(sector => sector.First.AsSpan().ContainsAnyExcept((byte)0) && !sector.Second.AsSpan().ContainsAnyExcept((byte)0));
 
     private static byte[] Overwrite(Random random, byte[] intact, DamageKind kind, int offset)
     {
