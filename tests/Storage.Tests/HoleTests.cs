@@ -8,7 +8,7 @@ using static WebEtcd.Storage.Tests.StoredMachine;
 
 namespace WebEtcd.Storage.Tests;
 
-/// <summary>Zeros replace whole records of the revision store, so that no checksum fails.</summary>
+/// <summary>Zeros or copies replace whole records of the revision store, so that no checksum fails.</summary>
 public sealed class HoleTests
 {
     private const int Keys = 400;
@@ -57,6 +57,23 @@ public sealed class HoleTests
 
         AssertNames(Refusal(_disk), hole);
         Assert.DoesNotContain(_disk.Named("rev.outline."), path => path.EndsWith("00000000", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(-RecordBytes)]
+    [InlineData(RecordBytes)]
+    public void A_read_names_the_place_of_a_record_that_a_copy_of_another_has_replaced(int distance)
+    {
+        Write(Keys);
+        byte[] bytes = _disk.Contents(FirstFile);
+        bytes.AsSpan(InnerHole + distance, RecordBytes).CopyTo(bytes.AsSpan(InnerHole));
+        _disk.Put(FirstFile, bytes);
+
+        using var node = new StoredMachine(_disk);
+        var all = Google.Protobuf.ByteString.CopyFrom(0);
+        Assert.Null(StorageException.FindDamage(node.Store.LossOf(new(2, 0))));
+        Assert.Equal(Path.GetDirectoryName(FirstFile), Assert.IsType<StorageException>(node.Store.LossOf(new(2, 1))).Path);
+        AssertNames(Assert.Throws<StorageException>(() => node.Machine.Range(new() { Key = all, RangeEnd = all })), InnerHole);
     }
 
     [Fact]

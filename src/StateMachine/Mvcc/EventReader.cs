@@ -93,7 +93,7 @@ internal sealed class EventReader(MvccStore store, List<Event> events, int maxRe
         }
         else if (!IsCompacted(revision.Main))
         {
-            throw new InvalidOperationException($"The revision store lacks record {revision}, which was not compacted.");
+            throw store.Store.LossOf(revision);
         }
     }
 

@@ -112,7 +112,7 @@ public sealed class HistoryView
         if (visited < batch.Count)
         {
             RequireSameStore();
-            throw new InvalidOperationException($"The revision store lacks record {batch[visited]}, which was not compacted.");
+            throw _store.Store.LossOf(batch[visited]);
         }
     }
 

@@ -86,6 +86,9 @@ public interface IRevisionStore
     /// <summary>Reads one record; false if it does not exist or was deleted by a compaction.</summary>
     bool TryRead(Revision revision, out RevisionRecord record);
 
+    /// <summary>The error for a record that the key index has, and that a read has not found.</summary>
+    Exception LossOf(Revision missing) => new InvalidOperationException($"The revision store lacks record {missing}, which was not compacted.");
+
     /// <summary>
     /// Passes records to a visitor without copying them, in the given order. Returns their number, which is smaller if a record is missing.
     /// </summary>

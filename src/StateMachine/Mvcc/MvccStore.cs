@@ -232,9 +232,7 @@ public sealed class MvccStore : IEventHistory
         }
 
         keyValue = null;
-        return readRevision < CompactedRevision
-            ? false
-            : throw new InvalidOperationException($"The revision store lacks record {record}, which the key index has for revision {readRevision}.");
+        return readRevision < CompactedRevision ? false : throw Store.LossOf(record);
     }
 
     /// <summary>Adds a change to the key index, and counts it. Called under <see cref="Gate"/>.</summary>

@@ -274,7 +274,7 @@ public sealed class RangeAnswer : IDisposable
         if (found < revisions.Length)
         {
             ThrowIfAborted();
-            throw new InvalidOperationException($"The revision store lacks record {revisions[found]}, which the key index has for revision {ReadRevision}.");
+            throw _store.Store.LossOf(revisions[found]);
         }
     }
 

@@ -177,7 +177,7 @@ internal sealed class StoreHasher(MvccStore store)
         return !mustStop();
     }
 
-    private static bool TryAddAll(RecordHash records, ReadOnlySpan<Revision> revisions, Func<bool> mustStop, Action? pause)
+    private bool TryAddAll(RecordHash records, ReadOnlySpan<Revision> revisions, Func<bool> mustStop, Action? pause)
     {
         for (int at = 0; at < revisions.Length; at += BatchRecords)
         {
@@ -190,7 +190,7 @@ internal sealed class StoreHasher(MvccStore store)
         return true;
     }
 
-    private static bool TryAdd(RecordHash records, ReadOnlySpan<Revision> batch, Func<bool> mustStop, Action? pause)
+    private bool TryAdd(RecordHash records, ReadOnlySpan<Revision> batch, Func<bool> mustStop, Action? pause)
     {
         pause?.Invoke();
 
@@ -201,9 +201,7 @@ internal sealed class StoreHasher(MvccStore store)
         }
 
         int added = records.Add(batch);
-        return added == batch.Length || (mustStop()
-            ? false
-            : throw new InvalidOperationException($"The revision store lacks record {batch[added]}, which was not compacted."));
+        return added == batch.Length || (mustStop() ? false : throw store.Store.LossOf(batch[added]));
     }
 
     /// <summary>

@@ -203,6 +203,21 @@ internal sealed class RevisionStore : IRevisionStore, IDisposable
         return bytes is not null;
     }
 
+    /// <summary>No checksum fails if a misdirected write has put other whole records in the place of this one.</summary>
+    public Exception LossOf(Revision missing)
+    {
+        string problem = $"the record of revision {missing} is lost";
+        if (_reader.Read(missing, out long address) is not null || address < _store.Log.BeginAddress)
+        {
+            // The hash index was rebuilt without the record, so no position proves damage.
+            return new StorageException(problem, _device.Directory).WithNextStep();
+        }
+
+        StorageException damage = _device.DamageAt(address, $"{problem}: another one is stored at its position");
+        _latch.Set(damage);
+        return damage;
+    }
+
     public int Visit(ReadOnlySpan<Revision> revisions, IKeyValueVisitor visitor)
     {
         _latch.ThrowIfFailed();

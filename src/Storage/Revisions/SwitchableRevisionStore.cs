@@ -64,6 +64,19 @@ internal sealed class SwitchableRevisionStore(RefCountedStore initialStore, Writ
         return _replaced is { } replaced && TryRead(replaced, revision, out record);
     }
 
+    public Exception LossOf(Revision missing)
+    {
+        RefCountedStore store = EnterCurrent();
+        try
+        {
+            return store.Revisions.LossOf(missing);
+        }
+        finally
+        {
+            store.Leave();
+        }
+    }
+
     public int Visit(ReadOnlySpan<Revision> revisions, IKeyValueVisitor visitor)
     {
         int visited = 0;
