@@ -325,15 +325,19 @@ public sealed class UnaryCallTests
         Assert.Equal(StatusCode.InvalidArgument, reply.Code);
     }
 
+    /// <summary>HttpClient would refuse the call itself as soon as it has received the server's limit.</summary>
     [Theory]
-    [InlineData(31_000, false)]
-    [InlineData(40_000, true)]
-    public async Task Metadata_that_is_too_large_gets_a_status_that_says_so(int bytes, bool isRefused)
+    [InlineData(31, false)]
+    [InlineData(32, true)]
+    public async Task Metadata_that_is_too_large_gets_a_status_that_says_so(int kibibytes, bool isRefused)
     {
         await using ClientPortServer server = await ClientPortServer.StartAsync();
-        using var client = new GrpcTestClient(server.Address);
-        GrpcReply reply = await client.CallAsync(Range, GrpcTestClient.Frame([0xff]), ("note", new string('a', bytes)));
-        Assert.Equal(isRefused, reply.Outcome.Contains("ResourceExhausted: grpc: the metadata is larger than 32768", StringComparison.Ordinal));
+        using RawHttp2Client client = await RawHttp2Client.ConnectAsync(server.Address);
+
+        // A field that counts as 1 KiB is added to the table of headers, and then repeated by its index.
+        byte[] field = [0x40, 4, .. "note"u8, 0x7f, 0xdd, 0x06, .. Enumerable.Repeat((byte)'a', 988)];
+        Assert.Equal("200", await client.RangeAsync("http", [.. field, .. Enumerable.Repeat((byte)0xbe, kibibytes - 1)]));
+        Assert.Equal(isRefused, client.LastHeaders.Contains("grpc: the metadata is larger than 32768", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -25,6 +25,9 @@ public sealed class RawHttp2Client : IDisposable
     /// <summary>The start of a connection: the preface and empty settings.</summary>
     public static byte[] Preface { get; } = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, 0, [])];
 
+    /// <summary>The last header block or trailer of a range, whose literals are readable.</summary>
+    public string LastHeaders { get; private set; } = "";
+
     /// <summary>Connects without TLS.</summary>
     public static async Task<RawHttp2Client> ConnectAsync(IPEndPoint address)
     {
@@ -86,6 +89,7 @@ public sealed class RawHttp2Client : IDisposable
                 return $"reset with error {payload[3]}";
             }
 
+            LastHeaders = type == Headers ? Encoding.Latin1.GetString(payload) : LastHeaders;
             if (type == Headers && status.Length == 0)
             {
                 // The first header of a connection may begin with the size of the dynamic table (RFC 7541, section 6.3).
