@@ -46,7 +46,7 @@ internal static class ChangesCommand
             }
             catch (Exception error) when (IsFailure(error))
             {
-                await errors.WriteLineAsync($"webetcd changes: {options.Tls.Describe(error, member)}");
+                await errors.WriteLineAsync($"webetcd changes: {options.Tls.Describe(error, member)}", CancellationToken.None);
                 bool isMemberFault = error is OperationCanceledException or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError };
                 if (hasPrinted || !isMemberFault)
                 {
@@ -70,7 +70,7 @@ internal static class ChangesCommand
         catch (HttpRequestException error) when (options.AmbiguousUser is { } user && MayGoOnWithoutLogin(error, options))
         {
             // The text may be a name with a colon, like those in the certificates of Kubernetes.
-            await errors.WriteLineAsync($"webetcd changes: --user filters the list, because it is no login: {error.Message}");
+            await errors.WriteLineAsync($"webetcd changes: --user filters the list, because it is no login: {error.Message}", CancellationToken.None);
             remote.OnlyUser = user;
         }
     }
@@ -98,12 +98,12 @@ internal static class ChangesCommand
 
         if (past.Hint is { } hint)
         {
-            await errors.WriteLineAsync($"webetcd changes: {hint}");
+            await errors.WriteLineAsync($"webetcd changes: {hint}", CancellationToken.None);
         }
 
         if (past.IsCut && options is { IsLimitDefault: true, FollowsNewChanges: false })
         {
-            await errors.WriteLineAsync($"webetcd changes: Only the newest {changes.Count} changes are listed. For more, give --limit or --since.");
+            await errors.WriteLineAsync($"webetcd changes: Only the newest {changes.Count} changes are listed. For more, give --limit or --since.", CancellationToken.None);
         }
 
         return past.Revision;

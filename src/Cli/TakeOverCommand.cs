@@ -39,7 +39,7 @@ internal static class TakeOverCommand
 
             if (before.Phase == "independent")
             {
-                await output.WriteLineAsync("This cluster accepts writes already.");
+                await output.WriteLineAsync("This cluster accepts writes already.", CancellationToken.None);
                 bool isFenced = true;
                 await foreach (TakeOverStepLine step in options is { Fences: true, IsDryRun: false } ? remote.TakeOverAsync(cancellation) : AsyncEnumerable.Empty<TakeOverStepLine>())
                 {
@@ -63,7 +63,7 @@ internal static class TakeOverCommand
 
             if (options.IsDryRun)
             {
-                await output.WriteLineAsync(hasFailed ? "Not ready. Nothing was changed." : "Ready. Nothing was changed.");
+                await output.WriteLineAsync(hasFailed ? "Not ready. Nothing was changed." : "Ready. Nothing was changed.", CancellationToken.None);
                 return hasFailed ? NotDone : 0;
             }
 
@@ -75,12 +75,12 @@ internal static class TakeOverCommand
         catch (HttpRequestException error) when (error.StatusCode is { } status && (int)status < 500)
         {
             // The member refused the call, so nothing has begun.
-            await errors.WriteLineAsync($"webetcd take-over: {ErrorText.Of(error)}");
+            await errors.WriteLineAsync($"webetcd take-over: {ErrorText.Of(error)}", CancellationToken.None);
             return NotDone;
         }
         catch (Exception error) when (IsFailure(error))
         {
-            await errors.WriteLineAsync($"webetcd take-over: {DescribeInterruption(error, options, hasBegun, cancellation)}");
+            await errors.WriteLineAsync($"webetcd take-over: {DescribeInterruption(error, options, hasBegun, cancellation)}", CancellationToken.None);
             return hasBegun ? await FindResultAsync(options, login, output, errors) : NotDone;
         }
     }
@@ -189,7 +189,7 @@ internal static class TakeOverCommand
     private static async Task<int> ReturnAsync(TakeOverRemote remote, FollowState before, TextWriter output, CancellationToken cancellation)
     {
         await remote.ReturnAsync(cancellation);
-        await output.WriteLineAsync($"This cluster follows {before.Source} again, which accepts writes within some seconds.");
+        await output.WriteLineAsync($"This cluster follows {before.Source} again, which accepts writes within some seconds.", CancellationToken.None);
         return 0;
     }
 }

@@ -105,11 +105,11 @@ public sealed class ChangesOptionsTests
     public void A_change_is_one_line_with_escaped_control_characters()
     {
         string line = ChangeLine.Of(
-            JsonDocument.Parse("""{"revision":17,"kind":"update","key":"config/\u001b[2J","time":"2030-01-31T07:30:00Z","user":"ann","address":"10.0.0.7","way":"rest","client":"curl/8"}""").RootElement,
+            JsonElement.Parse("""{"revision":17,"kind":"update","key":"config/\u001b[2J","time":"2030-01-31T07:30:00Z","user":"ann","address":"10.0.0.7","way":"rest","client":"curl/8"}"""),
             TimeZoneInfo.Utc);
         Assert.Equal("2030-01-31 07:30:00  ann          update  config/\\u001b[2J  (revision 17, rest, curl/8 from 10.0.0.7)", line);
         var noted = JsonElement.Parse("""{"revision":3,"kind":"delete","key":"a","note":"银行\u001b"}""");
         Assert.EndsWith("(revision 3)  # 银行\\u001b", ChangeLine.Of(noted, TimeZoneInfo.Utc), StringComparison.Ordinal);
-        Assert.Contains("time unknown", ChangeLine.Of(JsonDocument.Parse("""{"revision":3,"kind":"delete","key64":"/w=="}""").RootElement, TimeZoneInfo.Utc), StringComparison.Ordinal);
+        Assert.Contains("time unknown", ChangeLine.Of(JsonElement.Parse("""{"revision":3,"kind":"delete","key64":"/w=="}"""), TimeZoneInfo.Utc), StringComparison.Ordinal);
     }
 }

@@ -10,7 +10,7 @@ public sealed class FuzzRunTests
     public async Task The_fuzzer_finds_no_bug()
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        string program = Path.Combine(SolutionFolder.Path, "tests", "Fuzz.Tests", "bin", configuration, "net10.0", "WebEtcd.Fuzz.Tests.dll");
+        string program = Path.Combine(SolutionFolder.Path, "tests", "Fuzz.Tests", "bin", configuration, "net11.0", "WebEtcd.Fuzz.Tests.dll");
         TimeSpan deadline = TimeSpan.FromMinutes(30) + TimeSpan.FromSeconds(LongRun.Count(0, 0, 0, "WEBETCD_FUZZ_SECONDS"));
         CommandRun run = await CommandRun.OfAsync("dotnet", [program, "fuzz"], deadline: deadline);
         TestContext.Current.TestOutputHelper?.WriteLine(run.Output);

@@ -19,10 +19,10 @@ public sealed class LongRunTests
     public async Task Tests_that_need_time_or_other_programs_pass(string project)
     {
         string configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        string folder = Path.Combine(SolutionFolder.Path, "tests", $"{project}.Tests", "bin", configuration, "net10.0");
+        string folder = Path.Combine(SolutionFolder.Path, "tests", $"{project}.Tests", "bin", configuration, "net11.0");
         string length = $"{LongRun.Variable}={(LongRun.IsChosen ? "1" : LongRun.Medium)}";
         string[] report = Environment.GetEnvironmentVariable(ReportsVariable) is { Length: > 0 } reports
-            ? ["-trx", Path.Combine(reports, $"{project}.Tests.trx")]
+            ? ["-result-trx", Path.Combine(reports, $"{project}.Tests.trx")]
             : [];
         string[] command = [length, "dotnet", Path.Combine(folder, $"WebEtcd.{project}.Tests.dll"), "-trait", $"{Needs.Trait}=*", "-noColor", .. report];
         CommandRun run = await CommandRun.OfAsync("env", command, deadline: s_deadline);

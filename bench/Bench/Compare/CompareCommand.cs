@@ -129,7 +129,7 @@ internal sealed record CompareOptions
         {
             if (File.Exists(Path.Combine(folder.FullName, "WebEtcd.sln")))
             {
-                return Path.Combine(folder.FullName, "src", "Node", "bin", "Release", "net10.0", "webetcd.dll");
+                return Path.Combine(folder.FullName, "src", "Node", "bin", "Release", "net11.0", "webetcd.dll");
             }
         }
         return null;

@@ -153,7 +153,7 @@ internal static class KeyText
                 }
                 else
                 {
-                    text.Append(rune.ToString());
+                    text.Append(rune);
                 }
 
                 break;

@@ -37,7 +37,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         // The restore needs as much space again as an unpacked copy, so a disk that is too small shows while that copy grows.
         var reader = new StoredBackup(found.Address, key) { CheckCopy = directory.RequireSpace };
         using IDiskFile file = await reader.UnpackAsync(stored, scratch, cancellation);
-        await remarks.WriteLineAsync($"{found.Address} has {Units.Bytes(file.Length)}. Copying it to {directory.Root}.");
+        await remarks.WriteLineAsync($"{found.Address} has {Units.Bytes(file.Length)}. Copying it to {directory.Root}.", CancellationToken.None);
         directory.RequireSpace(file.Length);
         return new BackupConsole(await RestoreAsync(file, found, scratch, directory, progress, cancellation));
     }
@@ -102,7 +102,7 @@ internal sealed class BackupConsole(OpenedBackup backup) : IConsoleService
         };
         RestoreResult result = await RestoreDirectory.FillAsync(
             RestoreDirectory.OptionsOfCopy(directory.DataDirectory), target => restorer.RestoreAsync(request, target, cancellation));
-        await remarks.WriteLineAsync(RestoreText.DescribeState(result, request.At));
+        await remarks.WriteLineAsync(RestoreText.DescribeState(result, request.At), CancellationToken.None);
         return opened! with { AsOf = TimeOf(result) };
 
         RestoredState Prepare(RestoredState state, long bytes)

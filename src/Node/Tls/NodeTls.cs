@@ -10,7 +10,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Node.Tls;
 
 /// <summary>TLS of this node's ports. Thread-safe.</summary>
-internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposable
+internal sealed class NodeTls(PortTls? client, PortTls? peer) : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly SecretView NoSecret = new();
@@ -21,10 +21,10 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
     private FollowCertificates? _follow;
 
     /// <summary>Null for a port without TLS.</summary>
-    public TlsContext? Client => client;
+    public PortTls? Client => client;
 
     /// <summary>Null for a port without TLS.</summary>
-    public TlsContext? Peer => peer;
+    public PortTls? Peer => peer;
 
     /// <summary>The certificates on whose dates this node depends. Reads their files.</summary>
     public IEnumerable<WatchedCertificate> Certificates => Ports.SelectMany(port => port.Certificates).Concat(_follow?.Certificates ?? []);
@@ -35,7 +35,7 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
     /// <summary>The hosts for which browsers trust the cluster. Reads no file.</summary>
     public BrowserNames BrowserNames => _secret?.Last.Notes.BrowserNames ?? BrowserNames.Loopback;
 
-    private IEnumerable<TlsContext> Ports => new[] { client, peer }.OfType<TlsContext>();
+    private IEnumerable<PortTls> Ports => new[] { client, peer }.OfType<PortTls>();
 
     /// <param name="refusals">Records rejected certificates in the audit log; null if there is no audit log.</param>
     /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
@@ -70,10 +70,10 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
 
         return tls;
 
-        TlsContext? OpenPort(TlsOptions port, AuthorityKind kind, Uri[] urls, Action<EndPoint?, string>? rejected)
+        PortTls? OpenPort(TlsOptions port, AuthorityKind kind, Uri[] urls, Action<EndPoint?, string>? rejected)
         {
             IEnumerable<string> hosts = urls.Where(url => !UrlText.IsSocket(url) && (secret is null || !AnyAddress.IsHostOf(url))).Select(url => url.Host);
-            return port.IsConfigured ? new TlsContext(port, kind, hosts, time, logger, secret) { Rejected = rejected } : null;
+            return port.IsConfigured ? new PortTls(port, kind, hosts, time, logger, secret) { Rejected = rejected } : null;
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class NodeTls(TlsContext? client, TlsContext? peer) : IDisposabl
     /// <summary>Reads the secret file and the revocation lists, and applies them to the open connections.</summary>
     public void CheckConnections()
     {
-        foreach (TlsContext port in Ports)
+        foreach (PortTls port in Ports)
         {
             port.CheckConnections();
         }

@@ -11,7 +11,7 @@ namespace WebEtcd.Node.Tls;
 
 /// <summary>Connections between members. Outgoing ones use TLS if the URL is https, accepted ones if the peer port of this member does.</summary>
 /// <param name="listensWithTls">Whether this member's peer port uses TLS.</param>
-internal sealed class TlsPeerStreams(TlsContext context, bool listensWithTls) : IPeerStreamFactory
+internal sealed class TlsPeerStreams(PortTls context, bool listensWithTls) : IPeerStreamFactory
 {
     private static readonly TimeSpan RepeatTimeout = TimeSpan.FromSeconds(10);
 

@@ -36,7 +36,7 @@ internal static class TlsPort
 
     public static void Encrypt(this ListenOptions listenOptions, List<SslApplicationProtocol> protocols)
     {
-        TlsContext context = listenOptions.ApplicationServices.GetRequiredService<NodeTls>().Client
+        PortTls context = listenOptions.ApplicationServices.GetRequiredService<NodeTls>().Client
             ?? throw new InvalidOperationException("An https address needs a certificate.");
         listenOptions.Use(static next => connection => TlsShutdown.AwaitAsync(connection, next));
         listenOptions.UseHttps(new TlsHandshakeCallbackOptions
@@ -51,7 +51,7 @@ internal static class TlsPort
         }
     }
 
-    private static async Task WatchAsync(TlsContext context, ConnectionContext connection, ConnectionDelegate next)
+    private static async Task WatchAsync(PortTls context, ConnectionContext connection, ConnectionDelegate next)
     {
         X509Certificate2? certificate = connection.Features.GetRequiredFeature<ITlsConnectionFeature>().ClientCertificate;
         bool hasEnded = false;

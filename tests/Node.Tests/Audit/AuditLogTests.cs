@@ -65,7 +65,7 @@ public sealed class AuditLogTests : IDisposable
         Assert.Equal([.. Enumerable.Range(0, 100).Select(i => $"line {i:0000}"), "line after"], lines.Where(line => line.StartsWith("line", StringComparison.Ordinal)));
 
         // There may be more than one line if the writer starts in between.
-        JsonElement[] told = [.. lines.Where(line => line[0] == '{').Select(line => JsonDocument.Parse(line).RootElement)];
+        JsonElement[] told = [.. lines.Where(line => line[0] == '{').Select(line => JsonElement.Parse(line))];
         Assert.Equal(50, told.Sum(line => line.GetProperty("dropped").GetInt64()));
         Assert.All(told, line => Assert.True(line.GetProperty("since").GetDateTimeOffset() <= line.GetProperty("time").GetDateTimeOffset()));
         Assert.Single(_logs.Lines);

@@ -36,7 +36,7 @@ internal sealed class AuditedNode : IAsyncDisposable
     }
 
     /// <summary>All lines so far.</summary>
-    public async Task<JsonElement[]> LinesAsync() => [.. (await TextAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+    public async Task<JsonElement[]> LinesAsync() => [.. (await TextAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
 
     /// <summary>The contents of the file.</summary>
     public async Task<string> TextAsync()

@@ -55,7 +55,7 @@ public sealed class SecretsTests
         Assert.DoesNotContain("$2a$", text, StringComparison.Ordinal);
 
         // A request without a line would prove nothing.
-        string[] methods = [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement.GetProperty("method").GetString()!).Distinct()];
+        string[] methods = [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line).GetProperty("method").GetString()!).Distinct()];
         Assert.Equal(called.Count, methods.Length);
     }
 

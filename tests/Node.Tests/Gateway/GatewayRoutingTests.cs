@@ -63,7 +63,7 @@ public sealed class GatewayRoutingTests
         await using GatewayServer server = await GatewayServer.StartAsync();
         HttpResponseMessage answer = await server.PostAsync(path, body);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-        Assert.Equal(JsonValueKind.Object, JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.ValueKind);
+        Assert.Equal(JsonValueKind.Object, JsonElement.Parse(await answer.Content.ReadAsStringAsync()).ValueKind);
     }
 
     [Theory]
@@ -244,7 +244,7 @@ public sealed class GatewayRoutingTests
     public async Task The_OpenAPI_document_has_every_path_with_its_messages()
     {
         await using GatewayServer server = await GatewayServer.StartAsync();
-        JsonElement document = JsonDocument.Parse(await server.Client.GetStringAsync("/swagger/v3/swagger.json")).RootElement;
+        JsonElement document = JsonElement.Parse(await server.Client.GetStringAsync("/swagger/v3/swagger.json"));
         JsonElement paths = document.GetProperty("paths");
         Assert.True(server.Paths.Count > 50);
         Assert.Equal(server.Paths.Order(StringComparer.Ordinal), paths.EnumerateObject().Select(path => path.Name).Where(path => path.StartsWith("/v3/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));

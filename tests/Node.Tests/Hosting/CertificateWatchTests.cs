@@ -76,7 +76,7 @@ public sealed class CertificateWatchTests : IDisposable
     private CertificateWatch Watch()
     {
         var options = new TlsOptions { CertFile = Path.Combine(_directory, "own.pem"), KeyFile = Path.Combine(_directory, "own.key") };
-        var context = new TlsContext(options, AuthorityKind.Clients, [], _time, _loggers.CreateLogger("tls"));
+        var context = new PortTls(options, AuthorityKind.Clients, [], _time, _loggers.CreateLogger("tls"));
         return new CertificateWatch(new NodeTls(context, null), _time, _loggers.CreateLogger<CertificateWatch>());
     }
 

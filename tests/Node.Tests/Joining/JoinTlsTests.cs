@@ -72,7 +72,7 @@ public sealed class JoinTlsTests : IDisposable
             TrustedCaFile = Write($"{name}-trusts.pem", _authority.Pem),
             ClientCertAuth = true,
         };
-        return new TlsPeerStreams(new TlsContext(options, AuthorityKind.Members, [], TimeProvider.System, NullLogger.Instance), listensWithTls: true);
+        return new TlsPeerStreams(new PortTls(options, AuthorityKind.Members, [], TimeProvider.System, NullLogger.Instance), listensWithTls: true);
     }
 
     private string Write(string name, string text)

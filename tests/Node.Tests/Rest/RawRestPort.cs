@@ -44,7 +44,7 @@ public sealed class RawRestPort : IAsyncLifetime
         builder.ListenOnClientPort([], options);
         builder.ListenOnTlsPort([new IPEndPoint(IPAddress.Loopback, 0)], options);
         TlsOptions generated = new() { Auto = true, SelfSignedYears = 1 };
-        TlsContext tls = new(generated, AuthorityKind.Clients, ["localhost"], TimeProvider.System, NullLogger.Instance);
+        PortTls tls = new(generated, AuthorityKind.Clients, ["localhost"], TimeProvider.System, NullLogger.Instance);
         builder.Services.AddSingleton(new NodeTls(tls, null));
         builder.Services.AddGrpcApi().AddRestApiOf(Node);
         _app = builder.Build();

@@ -64,7 +64,7 @@ internal sealed class ClientPortServer : IAsyncDisposable
         if (isEncrypted)
         {
             var generated = new TlsOptions { Auto = true, SelfSignedYears = 1 };
-            var tls = new TlsContext(generated, AuthorityKind.Clients, ["localhost"], TimeProvider.System, NullLogger.Instance);
+            var tls = new PortTls(generated, AuthorityKind.Clients, ["localhost"], TimeProvider.System, NullLogger.Instance);
             builder.Services.AddSingleton(new NodeTls(tls, null));
             builder.ListenOnTlsPort(addresses, options);
         }

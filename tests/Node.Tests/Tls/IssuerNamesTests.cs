@@ -110,7 +110,7 @@ public sealed class IssuerNamesTests : IDisposable
 
     private static MadeCertificate CreateAuthority(string name) => MadeCertificate.Create(name, null, new CertificateTraits { IsAuthority = true });
 
-    private static async Task<Handshake> ShakeAsync(TlsContext port)
+    private static async Task<Handshake> ShakeAsync(PortTls port)
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

@@ -280,7 +280,7 @@ public sealed class SecretPortTests : IDisposable
         return request.Create(issuer, X509SignatureGenerator.CreateForECDsa(authority.Key), s_now.AddDays(-1), s_end, [1]);
     }
 
-    private async Task<bool> AcceptsAsync(TlsContext port, SslStreamCertificateContext? certificate)
+    private async Task<bool> AcceptsAsync(PortTls port, SslStreamCertificateContext? certificate)
     {
         TcpListener listener = Listen();
         using var client = new TcpClient();

@@ -31,8 +31,8 @@ public sealed class TrustTests : IDisposable
     public async Task A_port_verifies_its_client(string name)
     {
         using TrustCase trust = new(name);
-        TlsContext port = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
-        TlsContext client = Open(new TlsOptions { Auto = true, CertFile = trust.CertificateFile, KeyFile = trust.KeyFile });
+        PortTls port = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        PortTls client = Open(new TlsOptions { Auto = true, CertFile = trust.CertificateFile, KeyFile = trust.KeyFile });
         await using SslStream outgoing = await ConnectAsync();
         await using SslStream incoming = new(new NetworkStream(await _listener.AcceptSocketAsync(), ownsSocket: true));
         Task<bool> connected = SucceedsAsync(outgoing.AuthenticateAsClientAsync(client.ForClient("127.0.0.1")));
@@ -46,7 +46,7 @@ public sealed class TrustTests : IDisposable
     public async Task A_member_verifies_the_member_that_it_calls(string name)
     {
         using TrustCase trust = new(name);
-        TlsContext member = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        PortTls member = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
         Task<bool> served = trust.ServeAsync(_listener);
         bool isAccepted;
         await using (SslStream outgoing = await ConnectAsync())
@@ -62,7 +62,7 @@ public sealed class TrustTests : IDisposable
     public async Task The_error_of_a_call_to_a_member_says_why_its_certificate_is_rejected()
     {
         using TrustCase trust = new(TrustCase.Names.First());
-        TlsContext member = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        PortTls member = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
         var streams = new TlsPeerStreams(member, listensWithTls: true);
         Task<bool> served = trust.ServeAsync(_listener);
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
@@ -113,8 +113,8 @@ public sealed class TrustTests : IDisposable
     public async Task A_port_fetches_nothing_for_its_own_certificate()
     {
         using TrustCase trust = new("the root, and the intermediate is sent");
-        TlsContext port = Open(new TlsOptions { CertFile = trust.CertificateFile, KeyFile = trust.KeyFile });
-        TlsContext client = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
+        PortTls port = Open(new TlsOptions { CertFile = trust.CertificateFile, KeyFile = trust.KeyFile });
+        PortTls client = Open(new TlsOptions { Auto = true, SelfSignedYears = 1, TrustedCaFile = trust.AuthorityFile });
         await using SslStream outgoing = await ConnectAsync();
         await using SslStream incoming = new(new NetworkStream(await _listener.AcceptSocketAsync(), ownsSocket: true));
         Task<bool> served = SucceedsAsync(incoming.AuthenticateAsServerAsync(port.ForServer(null, comparesAddress: false)));
@@ -141,7 +141,7 @@ public sealed class TrustTests : IDisposable
         }
     }
 
-    private TlsContext Open(TlsOptions options) => new(options, AuthorityKind.Clients, ["127.0.0.1"], TimeProvider.System, _logs);
+    private PortTls Open(TlsOptions options) => new(options, AuthorityKind.Clients, ["127.0.0.1"], TimeProvider.System, _logs);
 
     private async Task<SslStream> ConnectAsync()
     {

@@ -8,7 +8,7 @@ internal sealed class AuditFile(string path)
 {
     public string Flag => $"--audit-log={path}";
 
-    public JsonElement[] Lines => [.. Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+    public JsonElement[] Lines => [.. Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
 
     public string Text => File.Exists(path) ? File.ReadAllText(path) : "";
 

@@ -77,7 +77,7 @@ public sealed class LoadTests : IAsyncLifetime
     private async Task<int> CountAsync()
     {
         using HttpResponseMessage answer = await _node.Http.PostAsync(new Uri("/v3/kv/range", UriKind.Relative), new StringContent("""{"key":"AA==","range_end":"AA==","count_only":true}"""));
-        return int.Parse(System.Text.Json.JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.GetProperty("count").GetString()!, System.Globalization.CultureInfo.InvariantCulture);
+        return int.Parse(System.Text.Json.JsonElement.Parse(await answer.Content.ReadAsStringAsync()).GetProperty("count").GetString()!, System.Globalization.CultureInfo.InvariantCulture);
     }
 
     private Task<LoadReport> RunAsync(LoadKind kind, int total, bool sequential = false, bool json = false)

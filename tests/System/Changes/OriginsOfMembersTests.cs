@@ -32,7 +32,7 @@ public sealed class OriginsOfMembersTests : ClusterTest
 
         string[][] told = await Task.WhenAll(cluster.Members.Select(member => ChangesOfAsync(member, tokens[0])));
         Assert.All(told, changes => Assert.Equal(told[0], changes));
-        JsonElement[] all = [.. told[0].Select(change => JsonDocument.Parse(change).RootElement)];
+        JsonElement[] all = [.. told[0].Select(change => JsonElement.Parse(change))];
         Assert.Equal(
             Users.Select(user => (user.User, user.Way, keysOfUser)),
             all.GroupBy(change => (change.GetProperty("user").GetString()!, change.GetProperty("way").GetString()!)).Select(group => (group.Key.Item1, group.Key.Item2, group.Count())).Order());

@@ -43,10 +43,10 @@ internal sealed record ServerProgram(string Name, string File, IReadOnlyList<str
     {
         // Without a folder, the path would lead to the program under test in the working directory.
         string folder = Environment.GetEnvironmentVariable(LatestReleaseVariable) ?? "";
-        string assembly = Path.Combine(folder, "webetcd.dll");
-        bool exists = folder.Length > 0 && System.IO.File.Exists(assembly);
-        Assert.SkipUnless(exists, $"a released version is missing: set {LatestReleaseVariable} to the folder of its webetcd.dll");
-        return new ServerProgram("webetcd", "dotnet", [assembly]);
+        string file = Path.Combine(folder, "webetcd");
+        bool exists = folder.Length > 0 && System.IO.File.Exists(file);
+        Assert.SkipUnless(exists, $"a released version is missing: set {LatestReleaseVariable} to the folder of its program");
+        return OfFile(file);
     }
 
     /// <summary>The real etcd; skips the test if it is missing.</summary>

@@ -64,7 +64,7 @@ internal sealed class KeysClient(string url, ApiDescription? description = null)
         using HttpResponseMessage response = await _http.PostAsync(new Uri($"{url}{path}"), new StringContent(json));
         string text = await response.Content.ReadAsStringAsync();
         Assert.True(response.IsSuccessStatusCode, text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     public void Dispose() => _http.Dispose();
@@ -152,7 +152,7 @@ internal sealed class EventStream(HttpResponseMessage response, Stream body) : I
                 if (data.Length > 0)
                 {
                     LastType = type;
-                    return JsonDocument.Parse(data.ToString()).RootElement;
+                    return JsonElement.Parse(data.ToString());
                 }
             }
             else if (line.StartsWith("id: ", StringComparison.Ordinal))

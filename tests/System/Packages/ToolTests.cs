@@ -26,7 +26,7 @@ public sealed class ToolTests
             await node.WaitHealthyAsync();
             using HttpResponseMessage asked = await node.Http.GetAsync(new Uri("/version", UriKind.Relative));
             Assert.Equal(tool.PackageVersion, Assert.Single(asked.Headers.GetValues("WebEtcd-Version")));
-            Assert.Equal(["etcdserver", "etcdcluster"], JsonDocument.Parse(await asked.Content.ReadAsStringAsync()).RootElement.EnumerateObject().Select(member => member.Name));
+            Assert.Equal(["etcdserver", "etcdcluster"], JsonElement.Parse(await asked.Content.ReadAsStringAsync()).EnumerateObject().Select(member => member.Name));
             using HttpResponseMessage written = await node.Http.PutAsync(new Uri("/api/v1/keys/a", UriKind.Relative), new StringContent("1"));
             Assert.True(written.IsSuccessStatusCode);
             Assert.Contains("<html", await node.Http.GetStringAsync(new Uri("/ui", UriKind.Relative)), StringComparison.Ordinal);
@@ -56,7 +56,7 @@ public sealed class ToolTests
         await using FileStream file = File.Create(path);
         foreach (string line in (await answer.Content.ReadAsStringAsync()).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            file.Write(JsonDocument.Parse(line).RootElement.GetProperty("result").GetProperty("blob").GetBytesFromBase64());
+            file.Write(JsonElement.Parse(line).GetProperty("result").GetProperty("blob").GetBytesFromBase64());
         }
     }
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net.Http.Json;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;

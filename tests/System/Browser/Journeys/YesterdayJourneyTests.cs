@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;

@@ -10,7 +10,7 @@ namespace WebEtcd.SystemTests.DotNet.Packages;
 public sealed class AspireExampleTests
 {
     private const string Version = "13.6.5";
-    private const string Console = """<PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable></PropertyGroup>""";
+    private const string Console = """<PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable></PropertyGroup>""";
 
     /// <summary>Errors of a build that cannot download Aspire's programs, which no other test needs.</summary>
     private static readonly string[] Unreachable = ["MSB4236", "NU1101", "NU1102", "NU1301"];
@@ -28,7 +28,7 @@ public sealed class AspireExampleTests
         }
 
         Assert.True(built.ExitCode == 0, built.Output + built.Errors);
-        ProcessStartInfo start = new("dotnet", [directory["App/bin/Debug/net10.0/App.dll"]]) { WorkingDirectory = directory["App"], RedirectStandardOutput = true, RedirectStandardError = true };
+        ProcessStartInfo start = new("dotnet", [directory["App/bin/Debug/net11.0/App.dll"]]) { WorkingDirectory = directory["App"], RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["PATH"] = directory["commands"] + Path.PathSeparator + start.Environment["PATH"];
         start.Environment["ASPNETCORE_URLS"] = "http://127.0.0.1:0";
         start.Environment["ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL"] = "http://127.0.0.1:0";

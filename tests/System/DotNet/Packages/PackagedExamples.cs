@@ -50,7 +50,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
             string version = Path.GetFileName(Directory.GetFiles(_directory["packages"], package + ".*.nupkg").Single())[(package.Length + 1)..^".nupkg".Length];
             await File.WriteAllTextAsync(Path.Combine(_directory[package], "Example.csproj"), $"""
                 <Project Sdk="{sdk}">
-                  <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable><TreatWarningsAsErrors>true</TreatWarningsAsErrors></PropertyGroup>
+                  <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable><TreatWarningsAsErrors>true</TreatWarningsAsErrors></PropertyGroup>
                   <ItemGroup><PackageReference Include="{package}" Version="{version}" /></ItemGroup>
                 </Project>
                 """);
@@ -80,7 +80,7 @@ public sealed partial class PackagedExamples : IAsyncLifetime
 
     internal ExampleProcess Start(string package, string endpoints, params (string Name, string Value)[] variables)
     {
-        ProcessStartInfo start = new("dotnet", [Path.Combine(_directory[package], "bin", "Debug", "net10.0", "Example.dll")]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        ProcessStartInfo start = new("dotnet", [Path.Combine(_directory[package], "bin", "Debug", "net11.0", "Example.dll")]) { RedirectStandardOutput = true, RedirectStandardError = true };
         foreach ((string name, string value) in variables.Append(("TESTED", endpoints)))
         {
             start.Environment[name] = value;

@@ -54,10 +54,10 @@ internal sealed partial class RestJson : JsonSerializerContext
     private static readonly RestJson Readable = new(CreateOptions());
     private static readonly RestJson Converted = new(CreateOptions(new StoredKeyConverter(), new LongBytesConverter(), new LongTextConverter()));
 
-    public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Readable.Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> Of<T>() => Readable.Options.GetTypeInfo<T>();
 
     /// <summary>Writes the same text as <see cref="Of{T}"/> in less time, but does not describe the members of every type.</summary>
-    public static JsonTypeInfo<T> ForResponse<T>() => (JsonTypeInfo<T>)Converted.Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> ForResponse<T>() => Converted.Options.GetTypeInfo<T>();
 
     public static void Write<T>(Utf8JsonWriter json, T body) => JsonSerializer.Serialize(json, body, ForResponse<T>());
 

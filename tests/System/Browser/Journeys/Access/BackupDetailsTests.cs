@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using WebEtcd.SystemTests.Harness;
 
 namespace WebEtcd.SystemTests.Browser.Journeys.Access;

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Http.Json;
 using Microsoft.Playwright;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;

@@ -8,7 +8,7 @@ using WebEtcd.Shared.Secrets;
 namespace WebEtcd.Node.Tls;
 
 /// <summary>TLS settings of one port. Each handshake uses the current certificate files. Thread-safe.</summary>
-internal sealed class TlsContext
+internal sealed class PortTls
 {
     private static readonly TlsCipherSuite[] Tls13Suites =
         [TlsCipherSuite.TLS_AES_128_GCM_SHA256, TlsCipherSuite.TLS_AES_256_GCM_SHA384, TlsCipherSuite.TLS_CHACHA20_POLY1305_SHA256];
@@ -28,7 +28,7 @@ internal sealed class TlsContext
     /// <param name="kind">Who connects to the port.</param>
     /// <param name="names">Host names and addresses for a generated or issued certificate.</param>
     /// <exception cref="IOException">A file cannot be used; the message has its name and the reason.</exception>
-    public TlsContext(TlsOptions options, AuthorityKind kind, IEnumerable<string> names, TimeProvider time, ILogger logger, SecretFile? secret = null)
+    public PortTls(TlsOptions options, AuthorityKind kind, IEnumerable<string> names, TimeProvider time, ILogger logger, SecretFile? secret = null)
     {
         _options = options;
         _kind = kind;
