@@ -74,7 +74,7 @@ jobs:
       WEBETCD_CI_CACHE: /var/cache/webetcd-ci
       PARTS: ${{ (inputs.artifact || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'all' || 'gate' }}
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libicu72 openssl procps python3 tzdata xz-utils
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git libatomic1 libicu72 openssl procps python3 tzdata xz-utils
       - uses: actions/checkout@v5
         with:
           # The tests of upgrades build earlier releases.
@@ -83,12 +83,15 @@ jobs:
         id: sdk
         with:
           global-json-file: global.json
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # The builds of earlier releases, and the tools.
       - uses: actions/cache@v4
         with:
           path: ${{ env.WEBETCD_CI_CACHE }}
           key: ci-${{ env.PARTS }}-${{ steps.sdk.outputs.dotnet-version }}-${{ hashFiles('.ci/tools', 'build/fetch-etcd', 'global.json') }}
-      # .ci/run installs the oldest SDK, Kubernetes, Helm and etcd 3.4 with it.
+      # .ci/run installs other SDKs, Kubernetes, Helm and etcd 3.4 with it.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -38,7 +38,13 @@ public static class DashboardEndpoints
             app.MapLogsFile();
         }
 
-        app.MapRazorComponents<App>().AddInteractiveServerRenderMode(options => options.ContentSecurityFrameAncestorsPolicy = null);
+        app.MapRazorComponents<App>().AddInteractiveServerRenderMode(options =>
+        {
+            options.ContentSecurityFrameAncestorsPolicy = null;
+
+            // A page keeps the user with whom it was opened.
+            options.ConfigureConnection = connection => connection.EnableAuthenticationRefresh = false;
+        });
     }
 }
 

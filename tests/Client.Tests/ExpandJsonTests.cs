@@ -73,13 +73,13 @@ public sealed class ExpandJsonTests
         Assert.Equal(settings, TextOf(await LoadAsync(json)));
 
     [Fact]
-    public async Task A_list_parameter_without_a_default_needs_an_item()
+    public async Task A_list_parameter_without_a_default_gets_null_for_an_empty_list()
     {
         const string Json = """{"Empty": {"Port": 1, "Hosts": []}, "Filled": {"Port": 2, "Hosts": ["a"]}}""";
         using var root = (ConfigurationRoot)new ConfigurationBuilder().AddInMemoryCollection(await LoadAsync(Json)).Build();
         Func<IConfiguration, StrictRoute?> bind = ConfigurationBinder.Get<StrictRoute>;
 
-        Assert.Throws<InvalidOperationException>(() => bind(root.GetSection("Shop:Empty")));
+        Assert.Null(bind(root.GetSection("Shop:Empty"))!.Hosts);
         Assert.Equal("a", Assert.Single(bind(root.GetSection("Shop:Filled"))!.Hosts));
     }
 

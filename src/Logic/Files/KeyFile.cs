@@ -115,19 +115,8 @@ internal static class BinaryText
         KeyText.IsText(bytes) && Encoding.UTF8.GetString(bytes) is var text && !text.StartsWith(Mark, StringComparison.Ordinal) ? text : Mark + Convert.ToBase64String(bytes);
 
     /// <summary>Converts the text of a file to bytes. A tag without valid base64 after it is normal text.</summary>
-    public static byte[] Parse(string text)
-    {
-        if (text.StartsWith(Mark, StringComparison.Ordinal))
-        {
-            byte[] bytes = new byte[text.Length];
-            if (Convert.TryFromBase64String(text[Mark.Length..], bytes, out int written))
-            {
-                return bytes[..written];
-            }
-        }
-
-        return Encoding.UTF8.GetBytes(text);
-    }
+    public static byte[] Parse(string text) =>
+        (text.StartsWith(Mark, StringComparison.Ordinal) ? Base64Text.Decode(text.AsSpan(Mark.Length)) : null) ?? Encoding.UTF8.GetBytes(text);
 }
 
 /// <summary>Keys as nested objects, one for each folder. A leading slash is part of the first name. If a key has the same name as a folder, the keys of that folder keep their whole names.</summary>

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Files;
 
@@ -115,14 +116,9 @@ internal static partial class YamlKeys
     private static byte[] BytesOf(YamlValue scalar)
     {
         string text = TextOf(scalar);
-        try
-        {
-            return scalar.Tag == YamlValue.BinaryTag ? Convert.FromBase64String(text) : BinaryText.Parse(text);
-        }
-        catch (FormatException)
-        {
-            throw new InvalidDataException($"Line {scalar.Line} has no valid base64 after !!binary.");
-        }
+        return scalar.Tag == YamlValue.BinaryTag
+            ? Base64Text.Decode(text) ?? throw new InvalidDataException($"Line {scalar.Line} has no valid base64 after !!binary.")
+            : BinaryText.Parse(text);
     }
 
     /// <summary>Lists are stored as one value, so they are serialized as JSON.</summary>

@@ -4,7 +4,7 @@ using System.IO.Hashing;
 
 namespace WebEtcd.Logic.Files;
 
-/// <summary>Finds damage in a zip. The runtime's reader checks neither the content of the files nor their names.</summary>
+/// <summary>Finds damage in a zip. The runtime's reader checks no names, and only the content that it has read to its end.</summary>
 internal static class ZipChecks
 {
     // Sizes of the fixed parts of the records, and positions in them.

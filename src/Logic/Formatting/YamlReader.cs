@@ -121,17 +121,15 @@ internal sealed class YamlReader
         }
     }
 
-    /// <summary>Recognizes the forms that YamlDotNet refuses although YAML allows them. Only the text of its error tells them apart.</summary>
+    /// <summary>Recognizes a form that YamlDotNet refuses although YAML allows it. Only the text of its error tells it apart.</summary>
     private MistakeException? FindLimitOfScanner(YamlException error)
     {
         ReadOnlySpan<char> before = _text.AsSpan(0, Math.Min((int)error.End.Index, _text.Length));
         ReadOnlySpan<char> line = _text.AsSpan(before.LastIndexOfAny('\n', '\r') + 1).TrimStart(' ');
-        string? remedy = error.Message.Contains("extra spaces in first line", StringComparison.Ordinal)
-            ? "This reader takes no block that begins with a line of only spaces. Remove the spaces of that empty line, or put the value in quotes."
-            : line is [':', not (' ' or '\t' or '\r' or '\n'), ..] && error.Message.Contains("did not find expected key", StringComparison.Ordinal)
-            ? "After brackets, this reader takes no name that begins with a colon. Put the name in quotes."
+        const string Remedy = "After brackets, this reader takes no name that begins with a colon. Put the name in quotes.";
+        return line is [':', not (' ' or '\t' or '\r' or '\n'), ..] && error.Message.Contains("did not find expected key", StringComparison.Ordinal)
+            ? new MistakeException((int)Math.Max(1, error.Start.Line), Remedy) { MayBeValid = true }
             : null;
-        return remedy is null ? null : new MistakeException((int)Math.Max(1, error.Start.Line), remedy) { MayBeValid = true };
     }
 
     private YamlValue ReadValue(ParsingEvent start, int depth, bool isName = false)

@@ -113,7 +113,7 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
             string reason = cause switch
             {
                 null => "the store cannot be reached",
-                { InnerException: S3Certificate.RejectedException rejection } => rejection.Message,
+                _ when cause.GetBaseException() is S3Certificate.RejectedException rejection => rejection.Message,
 
                 // No request is sent before the handshake has ended, so its errors cannot quote one.
                 { HttpRequestError: HttpRequestError.SecureConnectionError } => $"the store cannot be reached: {ErrorText.Of(cause).TrimEnd('.')}",
@@ -122,7 +122,7 @@ internal sealed class S3Calls(S3Address address, S3Settings settings)
                 { HttpRequestError: HttpRequestError.InvalidResponse } => "the answer is not valid HTTP",
                 _ => $"the store cannot be reached: {cause.Message.TrimEnd('.')}",
             };
-            bool isLasting = cause is { InnerException: S3Certificate.RejectedException or AuthenticationException }
+            bool isLasting = cause is { InnerException: AuthenticationException }
                 or { HttpRequestError: HttpRequestError.InvalidResponse };
             throw Failure(reason, isLasting ? S3Trouble.Lasting : S3Trouble.Outage);
         }

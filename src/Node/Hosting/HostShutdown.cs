@@ -10,8 +10,8 @@ internal static class HostShutdown
     private static readonly TimeSpan GraceAfterFailure = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Makes the failure of any background service a failure of the node. Call it after the host has started. The host itself would stop as
-    /// if it had been asked to, with code 0, so it must be set to <see cref="BackgroundServiceExceptionBehavior.Ignore"/>.
+    /// Makes the failure of any background service a failure of the node. Call it after the host has started. The host itself would stop
+    /// without the node's steps after a failure, so it must be set to <see cref="BackgroundServiceExceptionBehavior.Ignore"/>.
     /// </summary>
     public static void WatchServices(IServiceProvider services, FailStop failStop)
     {

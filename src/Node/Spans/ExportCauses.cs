@@ -76,9 +76,9 @@ internal sealed class ExportCauses(ExportSettings settings)
         };
     }
 
-    /// <summary>The validation of a certificate throws without an inner exception, and so does a response that is not TLS.</summary>
+    /// <summary>A response that is not TLS has the same type of error as a certificate that fails its validation.</summary>
     private static bool IsRejectedCertificate(Exception error) =>
-        error.InnerException is AuthenticationException { InnerException: null } rejection
+        error.GetBaseException() is AuthenticationException rejection
         && rejection.Message.Contains("certificate", StringComparison.OrdinalIgnoreCase);
 
     private string Quote(string text) =>

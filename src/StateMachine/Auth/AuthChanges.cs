@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Google.Protobuf;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Auth;
@@ -91,11 +92,7 @@ internal sealed class UserChanges(AuthStore store)
     }
 
     /// <summary>Returns null for a text that is not base64. An empty hash is valid, but matches no password.</summary>
-    private static ByteString? DecodeHash(string base64)
-    {
-        byte[] buffer = new byte[base64.Length];
-        return Convert.TryFromBase64String(base64, buffer, out int length) ? ByteString.CopyFrom(buffer, 0, length) : null;
-    }
+    private static ByteString? DecodeHash(string base64) => Base64Text.Decode(base64) is { } hash ? ByteString.CopyFrom(hash) : null;
 
     /// <summary>Writes a user's record with a hash. The logins that were made with an earlier record end.</summary>
     /// <param name="createWith">The options of a user that must be new; null for a user that must exist.</param>

@@ -22,7 +22,7 @@ public sealed class AuditLineTests
     public void A_binary_key_is_written_in_base64_with_a_suffix_in_the_name()
     {
         byte[] key = [1, 0xFF, 2];
-        JsonElement line = JsonElement.Parse(LineOf(key));
+        var line = JsonElement.Parse(LineOf(key));
         Assert.False(line.TryGetProperty("key", out _));
         Assert.Equal(key, line.GetProperty("key64").GetBytesFromBase64());
         Assert.Equal("text", Assert.Single(line.GetProperty("keys").EnumerateArray()).GetString());
@@ -32,7 +32,7 @@ public sealed class AuditLineTests
     [Fact]
     public void A_long_key_is_cut_between_characters_and_marked()
     {
-        JsonElement line = JsonElement.Parse(LineOf(Encoding.UTF8.GetBytes("x" + new string('ö', 5000))));
+        var line = JsonElement.Parse(LineOf(Encoding.UTF8.GetBytes("x" + new string('ö', 5000))));
         Assert.Equal("x" + new string('ö', 511), line.GetProperty("key").GetString());
         Assert.True(line.GetProperty("cut").GetBoolean());
         Assert.False(JsonElement.Parse(LineOf("short"u8.ToArray())).TryGetProperty("cut", out _));

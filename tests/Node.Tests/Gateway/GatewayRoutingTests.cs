@@ -244,7 +244,7 @@ public sealed class GatewayRoutingTests
     public async Task The_OpenAPI_document_has_every_path_with_its_messages()
     {
         await using GatewayServer server = await GatewayServer.StartAsync();
-        JsonElement document = JsonElement.Parse(await server.Client.GetStringAsync("/swagger/v3/swagger.json"));
+        var document = JsonElement.Parse(await server.Client.GetStringAsync("/swagger/v3/swagger.json"));
         JsonElement paths = document.GetProperty("paths");
         Assert.True(server.Paths.Count > 50);
         Assert.Equal(server.Paths.Order(StringComparer.Ordinal), paths.EnumerateObject().Select(path => path.Name).Where(path => path.StartsWith("/v3/", StringComparison.Ordinal)).Order(StringComparer.Ordinal));

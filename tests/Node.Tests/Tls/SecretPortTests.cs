@@ -44,6 +44,9 @@ public sealed class SecretPortTests : IDisposable
 
         Assert.Contains($"another secret file ({_secret.Id}) than this node's ({other.Id})", error.Message, StringComparison.Ordinal);
         Assert.Contains($"another secret file ({_secret.Id})", caller.Log, StringComparison.Ordinal);
+
+        // The caller ends the handshake before it shows its certificate, so the other side learns the reason when it calls.
+        await Assert.ThrowsAsync<PeerCertificateException>(() => ConnectAsync(callee, caller));
         Assert.Contains($"another secret file ({other.Id})", callee.Log, StringComparison.Ordinal);
     }
 
@@ -126,6 +129,7 @@ public sealed class SecretPortTests : IDisposable
         await AwaitEndAsync(ended[0].Outgoing);
         await AwaitEndAsync(ended[1].Incoming);
         await Assert.ThrowsAsync<PeerCertificateException>(() => ConnectAsync(removed, one));
+        await Assert.ThrowsAsync<PeerCertificateException>(() => ConnectAsync(one, removed));
         Assert.Contains("generation 1 of the secret file, which a rotation has ended", one.Log, StringComparison.Ordinal);
         Assert.Contains("generation 2 of the secret file, which this node lacks", removed.Log, StringComparison.Ordinal);
     }

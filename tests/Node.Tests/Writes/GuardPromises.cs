@@ -113,7 +113,7 @@ internal static class GuardPromises
 
         EtcdStateMachine machine = scene.Member.Machine;
         Assert.InRange(machine.QuotaUsedBytes, 0, machine.QuotaBytes);
-        await Patience.UntilAsync(() => machine.Alarms.Get(AlarmType.Nospace).Any());
+        await Patience.UntilAsync(() => machine.Alarms.Get(AlarmType.Nospace).Count > 0);
     }
 
     public static async Task FullStoreAllowsDeletionAsync(WriteLab lab, Way way, WriteSize size)
@@ -122,7 +122,7 @@ internal static class GuardPromises
         Write write = await way.PrepareAsync(scene);
         await FillAsync(scene, freeBytes: 0);
         await Assert.ThrowsAsync<EtcdException>(() => scene.PutAsync("/", [("more", new string('x', 2000))]));
-        await Patience.UntilAsync(() => scene.Member.Machine.Alarms.Get(AlarmType.Nospace).Any());
+        await Patience.UntilAsync(() => scene.Member.Machine.Alarms.Get(AlarmType.Nospace).Count > 0);
 
         (await write()).AssertRefusal(null);
 

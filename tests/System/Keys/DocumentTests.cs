@@ -103,7 +103,7 @@ public sealed class DocumentTests
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd has no such description");
         using TestDirectory directory = new();
         await using ServerNode node = await ServerNode.StartAsync(ServerProgram.Target(), directory["data"]);
-        JsonElement description = JsonElement.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative)));
+        var description = JsonElement.Parse(await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative)));
         IEnumerable<string?> groups = description.GetProperty("tags").EnumerateArray().Select(tag => tag.GetProperty("name").GetString());
         Assert.Equal("KV Watch Lease Cluster Maintenance Auth Lock Election", string.Join(' ', groups));
         List<string> refused = [];

@@ -126,7 +126,11 @@ public sealed class S3Server : IAsyncDisposable
     private string Record(HttpRequest request)
     {
         bool isSigned = IsSigned(request);
-        string line = $"{(isSigned ? "" : "unsigned ")}{request.Method} {UrlOf(request).PathAndQuery}";
+
+        // The SDK names the operation in a parameter, which stores ignore.
+        string[] target = UrlOf(request).PathAndQuery.Split('?', 2);
+        string query = string.Join('&', target[1..].SelectMany(all => all.Split('&')).Where(one => !one.StartsWith("x-id=", StringComparison.Ordinal)));
+        string line = $"{(isSigned ? "" : "unsigned ")}{request.Method} {target[0]}{(query.Length > 0 ? "?" : "")}{query}";
         Requests.Enqueue(line);
         if (isSigned)
         {

@@ -10,6 +10,7 @@ using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using WebEtcd.Node.Api.Counting;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Gateway;
 
@@ -246,10 +247,7 @@ internal ref partial struct JsonInput
 
             cleanText = cleanText.Replace('-', '+').Replace('_', '/');
             string padded = cleanText.EndsWith('=') ? cleanText : cleanText.PadRight((cleanText.Length + 3) / 4 * 4, '=');
-            if (!Convert.TryFromBase64String(padded, bytes, out length))
-            {
-                return null;
-            }
+            return Base64Text.Decode(padded) is { } decoded ? UnsafeByteOperations.UnsafeWrap(decoded) : null;
         }
 
         return UnsafeByteOperations.UnsafeWrap(bytes.AsMemory(0, length));

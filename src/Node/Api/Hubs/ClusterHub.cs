@@ -7,6 +7,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api.Hubs;
 
@@ -168,17 +169,8 @@ internal sealed class ClusterHub(IClusterObserver observer, IWatchService watche
             ?? throw new HubException($"a connection has at most {StreamsPerConnection} streams; end one first, or open another connection");
     }
 
-    private static ByteString DecodeBase64(string? base64, string name)
-    {
-        try
-        {
-            return base64 is null ? ByteString.Empty : ByteString.FromBase64(base64);
-        }
-        catch (FormatException)
-        {
-            throw new HubException($"{name} is not base64");
-        }
-    }
+    private static ByteString DecodeBase64(string? base64, string name) =>
+        ByteString.CopyFrom(Base64Text.Decode(base64) ?? throw new HubException($"{name} is not base64"));
 }
 
 /// <param name="Events">The events, oldest first.</param>

@@ -63,7 +63,7 @@ public sealed class AuditJourneyTests(ChromiumFixture chromium)
 
     private static string Describe(string text)
     {
-        JsonElement line = JsonElement.Parse(text);
+        var line = JsonElement.Parse(text);
         string ops = line.TryGetProperty("ops", out JsonElement all) ? string.Concat(all.EnumerateArray().Select(op => $" {op.GetProperty("op")} {op.GetProperty("key")}")) : "";
         return $"{line.GetProperty("way")} {line.GetProperty("address")} {line.GetProperty("method")}{ops}";
     }

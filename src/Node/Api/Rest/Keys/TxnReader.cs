@@ -170,7 +170,7 @@ internal static class TxnReader
 
         try
         {
-            return text is not null ? ByteString.CopyFrom(text, Utf8) : ByteString.FromBase64(base64);
+            return text is not null ? ByteString.CopyFrom(text, Utf8) : ByteString.CopyFrom(Base64Text.Decode(base64) ?? throw new FormatException());
         }
         catch (Exception e) when (e is FormatException or EncoderFallbackException)
         {
