@@ -313,6 +313,13 @@
     return builder;
   }
 
+  // If the first request of long polling is refused, SignalR's start never ends, and its error reaches no caller.
+  addEventListener("unhandledrejection", (event) => {
+    if (!isLive() && String(event.reason).includes("still in the connecting state")) {
+      explainRefusal();
+    }
+  });
+
   Blazor.start({
     ssr: { disableDomPreservation: true },
     circuit: {

@@ -77,6 +77,16 @@ public sealed partial class PlumbingTests
         Assert.Equal(HttpStatusCode.OK, accepted.StatusCode);
     }
 
+    [Fact]
+    public async Task The_user_of_a_circuit_cannot_be_replaced()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        using HttpClient http = Client(node);
+        http.DefaultRequestHeaders.Add("Origin", node.Address.GetLeftPart(UriPartial.Authority));
+        using HttpResponseMessage answer = await http.PostAsync("/_blazor/refresh?id=x", content: null, TestContext.Current.CancellationToken);
+        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
+    }
+
     private static HttpClient Client(INodeUnderTest node) => new(new SocketsHttpHandler { AllowAutoRedirect = false }) { BaseAddress = node.Address };
 
     [GeneratedRegex("<script src=\"([a-z._/]+)\\?v=[0-9a-f]+\"")]
