@@ -4,6 +4,7 @@ using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Auth;
 
 namespace WebEtcd.Node.Security;
@@ -70,19 +71,12 @@ internal sealed class BasicCredentials(string name, string password)
     /// <summary>Returns null for another scheme, or if the rest is not <c>name:password</c> in base64.</summary>
     public static BasicCredentials? Parse(string? header)
     {
-        if (!HasScheme(header))
-        {
-            return null;
-        }
-
-        byte[] buffer = new byte[header!.Length];
-        if (!Convert.TryFromBase64Chars(header.AsSpan(Scheme.Length), buffer, out int length))
+        if (!HasScheme(header) || Base64Text.Decode(header.AsSpan(Scheme.Length)) is not { } bytes)
         {
             return null;
         }
 
         // curl and browsers send UTF-8, Python's requests sends Latin-1.
-        ReadOnlySpan<byte> bytes = buffer.AsSpan(0, length);
         string text = (Utf8.IsValid(bytes) ? Encoding.UTF8 : Encoding.Latin1).GetString(bytes);
         int colon = text.IndexOf(':', StringComparison.Ordinal);
         return colon < 0 ? null : new BasicCredentials(text[..colon], text[(colon + 1)..]);
