@@ -87,7 +87,7 @@ public sealed class KeyFileReadingTests
     [InlineData("w: {'<<': 1}", "w/<<=1")]
     [InlineData("a: !!binary /w==", @"a=\xff")]
     [InlineData("a: !!binary QR==\nb: '!!binary QR=='", "a=A|b=A")]
-    [InlineData("motd: |\n  \n  a\n  b\n", @"motd=\na\nb\n")]
+    [InlineData("motd: |\n  \n  a\n  \tb\n", @"motd=\na\n\tb\n")]
     [InlineData("a: [{\"\\x02\": \"\\x01\"}, !!binary /w==]", @"a=[{""\\u0002"":""\\u0001""},""!!binary /w==""]")]
     [InlineData("a: \"\\n\"\n':b': [1]\n':c': |\n\n  d", @":b=[1]|:c=\nd|a=\n")]
     [InlineData("---\na: 1\n---\nb: 2", "a=1|b=2")]
