@@ -103,7 +103,8 @@ internal static class ChangesCommand
 
         if (past.IsCut && options is { IsLimitDefault: true, FollowsNewChanges: false })
         {
-            await errors.WriteLineAsync($"webetcd changes: Only the newest {changes.Count} changes are listed. For more, give --limit or --since.", CancellationToken.None);
+            await errors.WriteLineAsync(
+                $"webetcd changes: Only the newest {changes.Count} changes are listed. For more, give --limit or --since.", CancellationToken.None);
         }
 
         return past.Revision;
