@@ -1,11 +1,12 @@
 using System.Net;
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 
@@ -17,8 +18,6 @@ namespace WebEtcd.Dashboard.Security;
 /// </summary>
 internal static class MoveEndpoint
 {
-    private const int MaxBodyBytes = 16 << 20;
-
     /// <summary>Encoding can make a text six times as long, so it is written in slices.</summary>
     private const int SliceCharacters = 4096;
 
@@ -30,26 +29,23 @@ internal static class MoveEndpoint
             http.Response.StatusCode = StatusCodes.Status204NoContent;
             return Task.CompletedTask;
         }).ExcludeFromDescription();
-        endpoints.MapPost(PageLinks.Move, TakeOverAsync).ExcludeFromDescription();
+        endpoints.MapPost(PageLinks.Move, TakeOverAsync).WithMetadata(new LargeForm(MoveForm.MaxBytes)).ExcludeFromDescription();
     }
 
     private static async Task TakeOverAsync(HttpContext http)
     {
-        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
-        {
-            limit.MaxRequestBodySize = MaxBodyBytes;
-        }
-
         string sender = http.Request.Headers.Origin.ToString();
-        if (!http.Request.HasFormContentType || sender.Length == 0)
+        if (sender.Length == 0 || await MoveForm.ReadAsync(http.Request) is not { } form)
         {
             http.Response.StatusCode = StatusCodes.Status400BadRequest;
+            http.Response.ContentType = "text/plain; charset=utf-8";
+            await http.Response.WriteAsync(
+                $"A page moves with an Origin header and a multipart form of at most {MoveForm.MaxFields} fields.\n", http.RequestAborted);
             return;
         }
 
-        IFormCollection form = await http.Request.ReadFormAsync(new FormOptions { ValueLengthLimit = MaxBodyBytes, MultipartBodyLengthLimit = MaxBodyBytes }, http.RequestAborted);
-        string target = ReturnAddress.Of(form["to"], ReturnAddress.MostCharactersOfMove) ?? PageLinks.RootPath;
-        PagePass? pass = http.RequestServices.GetService<IPageTicketService>() is { } tickets ? await tickets.RedeemAsync(form["ticket"].ToString()) : null;
+        string target = ReturnAddress.Of(form.To, ReturnAddress.MostCharactersOfMove) ?? PageLinks.RootPath;
+        PagePass? pass = http.RequestServices.GetService<IPageTicketService>() is { } tickets ? await tickets.RedeemAsync(form.Ticket) : null;
         bool hasTicket = pass is not null && string.Equals(pass.Origin, sender, StringComparison.OrdinalIgnoreCase);
         bool isMember = MemberOrigins.IsMember(http.RequestServices.GetRequiredService<IClusterObserver>().Current, sender);
         if (!hasTicket && !isMember)
@@ -68,7 +64,7 @@ internal static class MoveEndpoint
             mayBeOtherUser = false;
         }
 
-        await WriteAsync(http, form["page"].ToString(), hasTicket ? pass!.User : null, target, mayBeOtherUser ? ReturnAddress.NewLogin(target) : null);
+        await WriteAsync(http, form.Page, hasTicket ? pass!.User : null, target, mayBeOtherUser ? ReturnAddress.NewLogin(target) : null);
     }
 
     /// <summary>
@@ -77,7 +73,7 @@ internal static class MoveEndpoint
     /// </summary>
     /// <param name="user">The user of the ticket; null for the user whom the old page names.</param>
     /// <param name="login">Opened in place of the target if the browser's cookie is another user's; null if it cannot be.</param>
-    private static async Task WriteAsync(HttpContext http, string page, string? user, string target, string? login)
+    private static async Task WriteAsync(HttpContext http, Stream page, string? user, string target, string? login)
     {
         AssetStore assets = http.RequestServices.GetRequiredService<AssetStore>();
         http.Response.ContentType = "text/html; charset=utf-8";
@@ -88,14 +84,7 @@ internal static class MoveEndpoint
             <head><meta charset="utf-8" /><base href="{WebUtility.HtmlEncode(http.Request.PathBase)}/" /><meta name="color-scheme" content="light dark" /><title>WebEtcd</title><meta name="webetcd-page" content="
             """,
             http.RequestAborted);
-        for (int start = 0; start < page.Length;)
-        {
-            int end = Math.Min(start + SliceCharacters, page.Length);
-            end += end < page.Length && char.IsLowSurrogate(page[end]) ? 1 : 0;
-            await http.Response.WriteAsync(WebUtility.HtmlEncode(page[start..end]), http.RequestAborted);
-            start = end;
-        }
-
+        await WriteEncodedAsync(http, page);
         await http.Response.WriteAsync(
             $"""
             " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" />
@@ -106,5 +95,20 @@ internal static class MoveEndpoint
             </html>
             """,
             http.RequestAborted);
+    }
+
+    private static async Task WriteEncodedAsync(HttpContext http, Stream page)
+    {
+        using StreamReader text = new(page, Encoding.UTF8, detectEncodingFromByteOrderMarks: false);
+        char[] slice = new char[SliceCharacters + 1];
+        for (int length; (length = await text.ReadBlockAsync(slice.AsMemory(..SliceCharacters), http.RequestAborted)) > 0;)
+        {
+            if (char.IsHighSurrogate(slice[length - 1]))
+            {
+                length += await text.ReadAsync(slice.AsMemory(length, 1), http.RequestAborted);
+            }
+
+            await http.Response.WriteAsync(WebUtility.HtmlEncode(new string(slice, 0, length)), http.RequestAborted);
+        }
     }
 }

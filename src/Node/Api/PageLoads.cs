@@ -57,7 +57,7 @@ internal static class PageLoads
         }
         catch (EtcdException error)
         {
-            await PageForms.RefuseAsync(http, StatusCodes.Status429TooManyRequests, error.Error.Detail ?? error.Message);
+            await PlainRefusals.WriteAsync(http, error);
             return null;
         }
     }

@@ -51,8 +51,9 @@ internal sealed class RequestBuffers(MemoryBudget budget, TimeProvider time)
 
     public void Release(long bytes) => budget.Requests.Release(bytes);
 
-    /// <summary>Watches an admitted request while its body arrives; see <see cref="ClientBuffers.Watch"/>.</summary>
-    public StallWatch Watch(Action end, string connection) => _buffers.Watch(end, AddressOf(connection), connection: connection);
+    /// <summary>Watches an admitted request while it waits for its client; see <see cref="ClientBuffers.Watch"/>.</summary>
+    public StallWatch Watch(Action end, string connection, Func<long>? findPosition = null) =>
+        _buffers.Watch(end, AddressOf(connection), findPosition, connection);
 
     private static string AddressOf(string connection) => connection.LastIndexOf(':') is >= 0 and int port ? connection[..port] : connection;
 

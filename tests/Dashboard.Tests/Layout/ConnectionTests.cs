@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Cluster;
 using WebEtcd.Dashboard.Pages.Overview;
+using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
@@ -64,6 +65,16 @@ public sealed class ConnectionTests : IAsyncDisposable
         _context.Services.AddSingleton<ICallerService>(new FakeCallers());
         _context.Open<SessionNote>("/ui/changes");
         Assert.Equal("ui/login?to=/ui/changes", _context.JSInterop.VerifyInvoke("webetcd.openLogin").Arguments[0]);
+    }
+
+    [Theory]
+    [InlineData(ReturnAddress.MostCharacters, true)]
+    [InlineData(ReturnAddress.MostCharacters + 1, false)]
+    public void A_long_address_cannot_make_the_form_for_signing_out_too_large(int length, bool isSent)
+    {
+        _context.Services.AddSingleton<ICallerService>(new FakeCallers { AnybodyIs = "ann" });
+        string address = "/ui/keys?prefix=".PadRight(length, 'a');
+        Assert.Equal(isSent ? address : null, _context.Open<SessionNote>(address).Find("[name=to]").GetAttribute("value"));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Net;
+using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Services;
 
@@ -65,6 +66,50 @@ public sealed class MoveTests
         using HttpResponseMessage answer = await MoveAsync(host, Old, "", Target, page);
         string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.Contains($"name=\"webetcd-page\" content=\"{WebUtility.HtmlEncode(page)}\" />", content, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("multipart/form-data", 70, MoveForm.MaxFields, Old, HttpStatusCode.OK)]
+    [InlineData("multipart/form-data", 71, 1, Old, HttpStatusCode.BadRequest)]
+    [InlineData("multipart/form-data", 0, 1, Old, HttpStatusCode.BadRequest)]
+    [InlineData("multipart/form-data", 1, MoveForm.MaxFields + 1, Old, HttpStatusCode.BadRequest)]
+    [InlineData("multipart/form-data", 1, 1, null, HttpStatusCode.BadRequest)]
+    [InlineData("multipart/mixed", 1, 1, Old, HttpStatusCode.BadRequest)]
+    public async Task Only_a_multipart_form_with_few_fields_is_read(string type, int boundaryLength, int fields, string? sender, HttpStatusCode status)
+    {
+        await using PageHost host = await StartAsync();
+        string boundary = new('b', boundaryLength);
+        string field = $"--{boundary}\r\nContent-Disposition: form-data; name=page\r\n\r\nhalf-written\r\n";
+        using HttpRequestMessage request = new(HttpMethod.Post, "/ui/move")
+        {
+            Content = new StringContent(string.Concat(Enumerable.Repeat(field, fields)) + $"--{boundary}--\r\n"),
+        };
+        request.Content.Headers.ContentType = new(type) { Parameters = { new("boundary", $"\"{boundary}\"") } };
+        request.Headers.TryAddWithoutValidation("Origin", sender is null ? [] : [sender]);
+
+        using HttpResponseMessage answer = await host.Client.SendAsync(request, TestContext.Current.CancellationToken);
+
+        Assert.Equal(status, answer.StatusCode);
+        string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Contains(status == HttpStatusCode.OK ? "content=\"half-written\"" : "a multipart form", content, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData(ReturnAddress.MostCharactersOfMove, true)]
+    [InlineData(ReturnAddress.MostCharactersOfMove + 1, false)]
+    public async Task An_address_and_a_ticket_are_read_up_to_their_limit(int length, bool isRead)
+    {
+        await using PageHost host = await StartAsync();
+        (string ticket, string target) = (new string('t', length), Target.PadRight(length, 'a'));
+        host.Tickets.Issued[ticket] = new PagePass(Old, "token-1", "ann");
+
+        using HttpResponseMessage answer = await MoveAsync(host, Old, ticket, target);
+
+        string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        Assert.Contains($"name=\"webetcd-target\" content=\"{(isRead ? target[1..] : "ui")}\"", content, StringComparison.Ordinal);
+        Assert.Equal(isRead, answer.Headers.Contains("Set-Cookie"));
     }
 
     [Fact]
