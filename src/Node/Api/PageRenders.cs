@@ -8,7 +8,9 @@ namespace WebEtcd.Node.Api;
 /// </summary>
 internal static class PageRenders
 {
-    public static bool IsPage(HttpRequest request) => HttpMethods.IsGet(request.Method) && request.Path.StartsWithSegments("/ui");
+    /// <summary>HEAD renders a page too.</summary>
+    public static bool IsPage(HttpRequest request) =>
+        (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) && request.Path.StartsWithSegments("/ui");
 
     public static RequestDelegate Limit(RequestDelegate next)
     {

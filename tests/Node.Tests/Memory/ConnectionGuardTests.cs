@@ -217,9 +217,10 @@ public sealed class ConnectionGuardTests
 
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_live_connection_of_a_page_is_no_guest(bool isHttp2OverTls)
+    [InlineData(false, "/_blazor")]
+    [InlineData(true, "/_blazor")]
+    [InlineData(false, "/_BLAZOR/")]
+    public async Task The_live_connection_of_a_page_is_no_guest(bool isHttp2OverTls, string path)
     {
         Fill();
         await using ClientPortServer server = await ClientPortServer.StartAsync(isEncrypted: isHttp2OverTls, guard: _guard, routes: app =>
@@ -236,7 +237,7 @@ public sealed class ConnectionGuardTests
             DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
         };
         Assert.Equal("guest", await client.GetStringAsync(new Uri("/ui", UriKind.Relative), Cancellation));
-        Assert.Equal("stays", await client.GetStringAsync(new Uri("/_blazor?id=1", UriKind.Relative), Cancellation));
+        Assert.Equal("stays", await client.GetStringAsync(new Uri(path + "?id=1", UriKind.Relative), Cancellation));
     }
 
     [Fact]

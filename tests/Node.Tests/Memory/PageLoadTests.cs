@@ -16,6 +16,7 @@ public sealed class PageLoadTests
 
     [Theory]
     [InlineData("GET", "/ui/keys", "ann", true)]
+    [InlineData("HEAD", "/ui/keys", "ann", true)]
     [InlineData("GET", "/ui/keys", "bob", false)]
     [InlineData("POST", "/ui/login", "ann", false)]
     [InlineData("GET", "/hubs/cluster", "ann", false)]

@@ -9,6 +9,7 @@ public sealed class PageRenderTests
 {
     [Theory]
     [InlineData("GET", "/ui/keys", true, true)]
+    [InlineData("HEAD", "/ui/keys", true, true)]
     [InlineData("GET", "/ui/keys", false, false)]
     [InlineData("POST", "/ui/login", true, false)]
     [InlineData("GET", "/hubs/cluster", true, false)]
