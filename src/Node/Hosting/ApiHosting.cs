@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.SignalR;
 using WebEtcd.Node.Api;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Grpc;
+using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Api.Rest;
 using WebEtcd.Node.Api.Rest.Http;
@@ -22,6 +24,7 @@ internal static class ApiHosting
         }
 
         services.AddRouting();
+        services.AddSingleton(typeof(HubConnectionHandler<>), typeof(CountedHubHandler<>));
         services.AddGrpcApi(grpc =>
         {
             grpc.MaxRequestBytes = (int)options.Limits.MaxRequestBytes;
@@ -91,6 +94,7 @@ internal static class ApiHosting
             }
 
             mapOtherRoutes(pipeline);
+            pipeline.Use(NegotiationLimit.AdmitAsync);
         }, NotFoundAsync));
         return app;
     }

@@ -16,6 +16,8 @@ internal sealed class ClientMemory(MemoryBudget budget, TimeProvider time, IHeap
 
     public RequestObjects Objects { get; } = new(budget);
 
+    public Negotiations Negotiations { get; } = new(budget, time);
+
     public ClientBuffers Responses { get; } = new(budget.Responses, time);
 
     public QueuedEvents Events { get; } = new(budget.Events, time);

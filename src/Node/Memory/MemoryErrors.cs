@@ -30,6 +30,12 @@ internal static class MemoryErrors
             + "Try again, send fewer items in one request, or give the member more memory.",
     };
 
+    public static EtcdError TooManyNegotiations(long limit) => EtcdErrors.TooManyRequests with
+    {
+        Detail = $"Pages and clients of the hub have begun {limit} connections within {Negotiations.Lifetime.TotalSeconds} s, "
+            + "and the member has no memory for more. Try again, keep connections open, or give the member more memory.",
+    };
+
     public static EtcdError UsedUp(MemoryShare share) => EtcdErrors.TooManyRequests with
     {
         Detail = $"The member's memory for {share.Name} ({share.LimitBytes >> 20} MiB) is used up by large or slow calls. "

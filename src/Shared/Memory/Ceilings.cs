@@ -81,8 +81,11 @@ public static class Ceilings
     /// <summary>48 MiB: the objects of decoded requests with many items. They are taken from the pool.</summary>
     public static Ceiling RequestObjects { get; } = new(4);
 
+    /// <summary>24 MiB: the connections that SignalR has prepared for clients of the hub and for pages.</summary>
+    public static Ceiling Negotiations { get; } = new(8, MostBytes: 384 * MiB);
+
     public static IReadOnlyList<Ceiling> LargeWork { get; } =
-        [Response, RunningReads, File, Plans, Differences, WaitingRequests, Value, RequestObjects];
+        [Response, RunningReads, File, Plans, Differences, WaitingRequests, Value, RequestObjects, Negotiations];
 
     // What lives in the pool.
 
