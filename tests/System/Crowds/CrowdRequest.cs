@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.WebSockets;
 using System.Text;
+using WebEtcd.Bench.Circuits;
 using WebEtcd.Shared.Errors;
 using WebEtcd.SystemTests.Client;
 
@@ -46,10 +47,10 @@ internal sealed record HttpCall(string Method, string Target, byte[]? Body = nul
         {
             // Without this, an early refusal would reach the client as a broken connection.
             request.Headers.ExpectContinue = true;
-            request.Content = new ByteArrayContent(Body) { Headers = { ContentType = ContentType is null ? null : new(ContentType) } };
+            request.Content = new ByteArrayContent(Body) { Headers = { ContentType = ContentType is null ? null : MediaTypeHeaderValue.Parse(ContentType) } };
         }
 
-        if (Target.StartsWith("/ui", StringComparison.Ordinal))
+        if (Target.StartsWith("/ui", StringComparison.Ordinal) || Target.StartsWith("/_blazor", StringComparison.Ordinal))
         {
             request.Headers.Add("Origin", http.BaseAddress!.GetLeftPart(UriPartial.Authority));
             request.Headers.TryAddWithoutValidation("Cookie", visitor.Cookie);
@@ -133,6 +134,52 @@ internal sealed record HubCall(string Method, string Arguments, int Headers = 0)
             WebSocketReceiveResult received = await socket.ReceiveAsync(buffer, cancellation);
             text += Encoding.UTF8.GetString(buffer, 0, received.Count);
             if (Array.Find(["item", "error"], word => text.Contains($"\"{word}\":", StringComparison.Ordinal)) is { } outcome)
+            {
+                return outcome;
+            }
+
+            if (received.MessageType == WebSocketMessageType.Close)
+            {
+                throw new InvalidDataException($"closed after {text}");
+            }
+        }
+    }
+}
+
+/// <summary>Opens the live connection of a page, and calls an unknown method with a long text, as large as a draft.</summary>
+internal sealed record LiveCall(int Characters) : CrowdRequest
+{
+    private readonly Lazy<byte[]> _messages = new(() =>
+    [
+        .. """{"protocol":"blazorpack","version":1}"""u8,
+        HubFrame.HandshakeEnd,
+        .. HubFrame.Call("Absent", 1, call => call.Text(new string('x', Characters)), "1"),
+    ]);
+
+    public override string ToString() => $"a message of a page with {Characters} characters";
+
+    public override async Task<string> SendAsync(HttpClient http, Visitor visitor, CancellationToken cancellation)
+    {
+        using ClientWebSocket socket = new();
+        socket.Options.CollectHttpResponseDetails = true;
+        socket.Options.SetRequestHeader("Cookie", visitor.Cookie);
+        try
+        {
+            await socket.ConnectAsync(new UriBuilder(http.BaseAddress!) { Scheme = "ws", Path = "/_blazor" }.Uri, http, cancellation);
+        }
+        catch (WebSocketException) when (socket.HttpStatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.ServiceUnavailable)
+        {
+            return $"{(int)socket.HttpStatusCode}";
+        }
+
+        // A refusal arrives while the message is being sent.
+        _ = socket.SendAsync(_messages.Value, WebSocketMessageType.Binary, endOfMessage: true, cancellation);
+        byte[] buffer = new byte[4096];
+        for (string text = ""; ;)
+        {
+            WebSocketReceiveResult received = await socket.ReceiveAsync(buffer, cancellation);
+            text += Encoding.UTF8.GetString(buffer, 0, received.Count);
+            if (Array.Find(["Absent", "more memory"], words => text.Contains(words, StringComparison.Ordinal)) is { } outcome)
             {
                 return outcome;
             }

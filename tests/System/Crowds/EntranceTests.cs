@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Text.RegularExpressions;
@@ -16,7 +17,7 @@ public sealed class EntranceTests : ClusterTest
     /// <summary>A regular expression for the names of the entrances that the complete test crowds.</summary>
     private const string FilterVariable = "WEBETCD_ENTRANCES";
 
-    private const string Sample = @"^(/v3/kv/txn|etcdserverpb\.KV/Txn|listChangesOfKey|replaceInKeys|searchFolder|ClusterEvents|/ui)$";
+    private const string Sample = @"^(/v3/kv/txn|etcdserverpb\.KV/Txn|listChangesOfKey|replaceInKeys|searchFolder|ClusterEvents|/ui|/_blazor/disconnect)$";
 
     /// <summary>Longer than a request waits for its admission, then for its turn, and then for the memory of its response.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
@@ -27,8 +28,10 @@ public sealed class EntranceTests : ClusterTest
         ["gateway"] = RpcCases.Gateway,
         ["gRPC"] = RpcCases.Grpc,
         ["hub"] = HttpCases.Hub,
-        ["pages"] = HttpCases.Pages,
     };
+
+    /// <summary>One node gets both, because the forms must also fit beside what the pages leave behind.</summary>
+    private static readonly KeyValuePair<string, CrowdRequest[]>[] DashboardCases = [.. HttpCases.Pages, .. HttpCases.PageInputs];
 
     public static TheoryData<string> Apis => [.. Cases.Keys];
 
@@ -43,13 +46,44 @@ public sealed class EntranceTests : ClusterTest
         Assert.Equal(Entrances.OfHub().Order(), HttpCases.Hub.Keys.Order());
         Assert.Equal(Entrances.OfPages().Order(), HttpCases.Pages.Keys.Order());
 
-        await CrowdAsync(member, Cases.Values.SelectMany(static api => api), Sample, sizes: [200]);
+        await CrowdAsync(member, Cases.Values.SelectMany(static api => api).Concat(DashboardCases), Sample, sizes: [200]);
     }
 
     [Theory]
     [MemberData(nameof(Apis))]
-    public async Task Every_entrance_is_crowded(string api) =>
-        await CrowdAsync(await StartNodeAsync(), Cases[api], Environment.GetEnvironmentVariable(FilterVariable) ?? "", sizes: [1, 8, 200]);
+    public Task Every_entrance_of_an_API_is_crowded(string api) => CrowdFullyAsync(Cases[api]);
+
+    [Fact]
+    public Task Every_entrance_of_the_dashboard_is_crowded() => CrowdFullyAsync(DashboardCases);
+
+    [Theory]
+    [InlineData("/_blazor/negotiate?negotiateVersion=1")]
+    [InlineData("/hubs/cluster/negotiate?negotiateVersion=1")]
+    public async Task Unused_connections_are_limited_and_strangers_begin_none(string target)
+    {
+        ClusterMember member = await StartNodeAsync();
+        using HttpClient http = NewClient(member);
+        (Visitor stranger, Visitor user, _) = await CrowdedNode.PrepareAsync(member.Process, http);
+        HttpCall negotiation = new("POST", target);
+
+        Assert.Equal(["401"], await FloodAsync(stranger, count: 3000));
+        Assert.Equal("200", await negotiation.SendAsync(http, user, CancellationToken.None));
+        Assert.Equal(["200", "429"], await FloodAsync(user, count: 60_000));
+
+        async Task<IEnumerable<string>> FloodAsync(Visitor visitor, int count)
+        {
+            ConcurrentDictionary<string, bool> outcomes = [];
+            await Parallel.ForAsync(
+                0,
+                count,
+                new ParallelOptions { MaxDegreeOfParallelism = 8 },
+                async (_, cancellation) => outcomes[await negotiation.SendAsync(http, visitor, cancellation)] = true);
+            return outcomes.Keys.Order();
+        }
+    }
+
+    private async Task CrowdFullyAsync(IEnumerable<KeyValuePair<string, CrowdRequest[]>> cases) =>
+        await CrowdAsync(await StartNodeAsync(), cases, Environment.GetEnvironmentVariable(FilterVariable) ?? "", sizes: [1, 8, 200]);
 
     private static async Task CrowdAsync(ClusterMember member, IEnumerable<KeyValuePair<string, CrowdRequest[]>> cases, string filter, int[] sizes)
     {

@@ -6,6 +6,7 @@ namespace WebEtcd.SystemTests.Crowds;
 internal static class HttpCases
 {
     private const string Form = "application/x-www-form-urlencoded";
+    private const string MultipartForm = "multipart/form-data; boundary=b";
 
     private static readonly byte[] Value = new byte[1_500_000];
     private static readonly byte[] File = Utf8($"{{{string.Join(',', Enumerable.Range(0, 9000).Select(static i => $"\"k{i}\":\"v\""))}}}");
@@ -78,7 +79,7 @@ internal static class HttpCases
         ["WatchKeys"] = [new HubCall("WatchKeys", $"\"{Convert.ToBase64String(Utf8(Folder))}\",\"{Convert.ToBase64String(Utf8("app0"))}\",1")],
     };
 
-    /// <summary>The page for unknown addresses stands for the endpoints below <c>/ui</c> that are no pages.</summary>
+    /// <summary>The page for unknown addresses stands for the downloads below <c>/ui</c> too.</summary>
     public static Dictionary<string, CrowdRequest[]> Pages { get; } = new(
         "txn storage watchers settings metrics trace users slow-requests follow logs raft help cluster leases copy"
             .Split(' ').ToDictionary(static name => "/ui/" + name, static name => (CrowdRequest[])[Page("/" + name)]))
@@ -93,6 +94,7 @@ internal static class HttpCases
             Page("/keys?prefix=app/long/"),
             Page("/keys?prefix=app/hard/&key=app/hard/flags"),
             Page("/keys?prefix=app/hard/&key=app/hard/resource&versions=newest"),
+            Page("/keys?prefix=app/hard/&key=app/hard/resource&versions=newest") with { Method = "HEAD" },
             Page("/keys?prefix=app/&find=needle"),
         ],
         ["/ui/{*Rest}"] =
@@ -103,12 +105,33 @@ internal static class HttpCases
             Page("/backup"),
             Page("/metrics.csv"),
             Page("/logs.txt"),
-            new HttpCall("POST", "/ui/login", Utf8("name=app&password=" + new string('x', 4_000_000)), Form),
-            new HttpCall("POST", "/ui/login", Utf8("name=app&password=" + new string('x', 30_000)), Form),
-            new HttpCall("POST", "/ui/move", Utf8("ticket=" + new string('x', 15_000_000)), Form),
-            new HttpCall("POST", "/ui/move", Utf8("page=" + new string('"', 1_000_000)), Form),
         ],
     };
+
+    /// <summary>The forms of pages and their live connections.</summary>
+    public static Dictionary<string, CrowdRequest[]> PageInputs { get; } = new()
+    {
+        ["/ui/login"] =
+        [
+            Post("/ui/login", "name=app&password=" + new string('x', 4_000_000)),
+            Post("/ui/login", "name=app&password=" + new string('x', 60_000)),
+            Post("/ui/login", "name=" + new string('"', 60_000)),
+        ],
+        ["/ui/move"] =
+        [
+            Post("/ui/move", "ticket=" + new string('x', 15_000_000)),
+            Post("/ui/move", Multipart("name=ticket", new string('x', 15_000_000)), MultipartForm),
+            Post("/ui/move", Multipart("name=page", new string('x', 15_000_000)), MultipartForm),
+            Post("/ui/move", Multipart("name=page", new string('"', 1_000_000)), MultipartForm),
+            Post("/ui/move", Multipart("name=page; filename=a", new string('x', 1_000_000)), MultipartForm),
+        ],
+        ["/_blazor/disconnect"] = [Post("/_blazor/disconnect", HardValues.Repeat($"a={new string('x', 4_000_000)}&", 4))],
+        ["/_blazor"] = [new LiveCall(8_000_000), new LiveCall(500_000)],
+    };
+
+    private static HttpCall Post(string target, string form, string type = Form) => new("POST", target, Utf8(form), type);
+
+    private static string Multipart(string field, string text) => $"--b\r\nContent-Disposition: form-data; {field}\r\n\r\n{text}\r\n--b--\r\n";
 
     private static HttpCall Get(string target) => Call("GET", target);
 
