@@ -18,7 +18,7 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
 
     private readonly Channel<ConnectionContext> _http1 = NewConnectionQueue();
     private readonly Channel<ConnectionContext> _http2 = NewConnectionQueue();
-    private readonly PendingConnections _pending = new(options.MaxPendingConnections, options.FirstBytesTimeout, time);
+    private readonly PendingConnections _pending = new(options.MaxPendingConnections, options.FirstBytesTimeout);
     private readonly SemaphoreSlim _startStopLock = new(1, 1);
     private readonly LogSummary _tlsAttempts = new("TLS connections to an address without TLS", LogLevel.Information, logger, time);
     private IConnectionListener? _socket;
@@ -43,7 +43,7 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
 
             _socket = await OpenAsync(transport, cancellation);
             Address = _socket.EndPoint;
-            var period = TimeSpan.FromMilliseconds(Math.Clamp(options.FirstBytesTimeout.TotalMilliseconds / 4, 20, 1000));
+            TimeSpan period = _pending.CheckInterval;
             _expiryTimer = time.CreateTimer(static state => ((PendingConnections)state!).CloseExpired(), _pending, period, period);
             _acceptLoop = Task.Run(AcceptLoopAsync, CancellationToken.None);
         }
@@ -148,7 +148,7 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
 
     private async Task SniffAsync(ConnectionContext connection)
     {
-        LinkedListNode<(ConnectionContext Connection, long AcceptedAt)> pending = _pending.Add(connection);
+        LinkedListNode<(ConnectionContext Connection, long AcceptedAtCheck)> pending = _pending.Add(connection);
         ClientProtocol protocol = ClientProtocol.Undecided;
         try
         {
@@ -207,99 +207,6 @@ internal sealed class ClientPortListener(EndPoint address, ClientPortOptions opt
             {
                 return protocol;
             }
-        }
-    }
-}
-
-/// <summary>
-/// Connections whose protocol is not known yet, oldest first. All connections have the same timeout, so only the oldest connection must be checked for expiry.
-/// Thread-safe.
-/// </summary>
-internal sealed class PendingConnections(int capacity, TimeSpan timeout, TimeProvider time)
-{
-    private readonly LinkedList<(ConnectionContext Connection, long AcceptedAt)> _connections = new();
-    private readonly Lock _lock = new();
-
-    public int Count
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _connections.Count;
-            }
-        }
-    }
-
-    /// <summary>Adds a connection, and closes the oldest connection if there are too many.</summary>
-    public LinkedListNode<(ConnectionContext Connection, long AcceptedAt)> Add(ConnectionContext connection)
-    {
-        ConnectionContext? evicted = null;
-        LinkedListNode<(ConnectionContext, long)> node;
-        lock (_lock)
-        {
-            node = _connections.AddLast((connection, time.GetTimestamp()));
-            if (_connections.Count > capacity)
-            {
-                evicted = _connections.First!.Value.Connection;
-                _connections.RemoveFirst();
-            }
-        }
-
-        evicted?.Abort(new ConnectionAbortedException("too many connections wait for their first bytes"));
-        return node;
-    }
-
-    /// <summary>Removes a connection; false if it was closed meanwhile.</summary>
-    public bool Remove(LinkedListNode<(ConnectionContext Connection, long AcceptedAt)> node)
-    {
-        lock (_lock)
-        {
-            if (node.List is null)
-            {
-                return false;
-            }
-
-            _connections.Remove(node);
-            return true;
-        }
-    }
-
-    /// <summary>Closes connections that have sent nothing before the timeout.</summary>
-    public void CloseExpired()
-    {
-        while (TakeExpired() is { } connection)
-        {
-            connection.Abort(new ConnectionAbortedException("the first bytes did not come in time"));
-        }
-    }
-
-    public void CloseAll()
-    {
-        ConnectionContext[] connections;
-        lock (_lock)
-        {
-            connections = [.. _connections.Select(pending => pending.Connection)];
-            _connections.Clear();
-        }
-
-        foreach (ConnectionContext connection in connections)
-        {
-            connection.Abort(new ConnectionAbortedException("the server stops"));
-        }
-    }
-
-    private ConnectionContext? TakeExpired()
-    {
-        lock (_lock)
-        {
-            if (_connections.First is not { } oldest || time.GetElapsedTime(oldest.Value.AcceptedAt) < timeout)
-            {
-                return null;
-            }
-
-            _connections.RemoveFirst();
-            return oldest.Value.Connection;
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Connections;
 using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Testing;
@@ -89,6 +90,24 @@ public sealed class ClientPortTests
         Assert.True(await IsClosedAsync(silent));
         Assert.True(await IsClosedAsync(half));
         await AssertServesAsync(server);
+    }
+
+    /// <summary>However long the node has paused, its timer fires only once afterwards.</summary>
+    [Theory]
+    [InlineData(PendingConnections.ChecksPerTimeout, 1)]
+    [InlineData(PendingConnections.ChecksPerTimeout + 1, 0)]
+    public void A_connection_waits_for_its_first_bytes_for_a_number_of_checks(int checks, int left)
+    {
+        PendingConnections pending = new(capacity: 10, timeout: TimeSpan.FromTicks(10));
+        pending.CloseExpired();
+        pending.Add(new DefaultConnectionContext());
+
+        for (int i = 0; i < checks; i++)
+        {
+            pending.CloseExpired();
+        }
+
+        Assert.Equal(left, pending.Count);
     }
 
     [Fact]
