@@ -238,8 +238,17 @@
     tryOthers(lostAt);
   }
 
+  // The node has refused a message. A new connection would send the same text at once, so the user decides when to try again.
+  function stopAfterRefusal(reason) {
+    lostAt = -1;
+    show(`${here} has closed the connection, so this page does not update. ${reason} A reload keeps your drafts.`);
+  }
+
   const reconnectionHandler = {
-    onConnectionDown: recover,
+    onConnectionDown: (_, error) => {
+      const reason = /HubException: (.+)/.exec(error?.message)?.[1];
+      return reason ? stopAfterRefusal(reason) : recover();
+    },
     onConnectionUp: () => {
       lostAt = 0;
       banner.hidden = true;
@@ -264,6 +273,9 @@
     if (response.status === 403) {
       return "It was refused with status 403, probably because a proxy hides the address of this page. "
         + "The proxy must be among --trusted-proxies, and send X-Forwarded-Proto and X-Forwarded-Host.";
+    }
+    if (response.status === 429) {
+      return "Too many connections are being opened. Reload the page in a moment.";
     }
     return response.ok
       ? "A proxy may block the connection or spread its requests over several members, or the node may have no memory for a further page."

@@ -13,7 +13,7 @@ internal static class AntiforgeryCookie
     /// </summary>
     public static void Drop(HttpRequest request)
     {
-        if (HttpMethods.IsGet(request.Method) && request.Cookies.ContainsKey(Name))
+        if (!HttpMethods.IsPost(request.Method) && request.Cookies.ContainsKey(Name))
         {
             IEnumerable<string> cookies = request.Headers.Cookie.SelectMany(header => (header ?? "").Split(';', StringSplitOptions.TrimEntries));
             request.Headers.Cookie = string.Join("; ", cookies.Where(cookie => !cookie.StartsWith(Name + "=", StringComparison.Ordinal)));

@@ -20,7 +20,8 @@ internal static class PageForms
     {
         // The framework reads a form at each page, and when a live connection ends.
         PathString path = http.Request.Path;
-        if (!http.Request.HasFormContentType || !(path.StartsWithSegments("/ui") || path.StartsWithSegments("/_blazor")))
+        bool takesForms = path.StartsWithSegments("/ui") || path.StartsWithSegments("/_blazor/disconnect");
+        if (!takesForms || !HttpMethods.IsPost(http.Request.Method) || !http.Request.HasFormContentType)
         {
             await next(http);
             return;
@@ -32,7 +33,11 @@ internal static class PageForms
         }
         catch (EtcdException error) when (error.Error.Code == StatusCode.ResourceExhausted && !http.Response.HasStarted)
         {
-            await PlainRefusals.WriteAsync(http, error);
+            // After a move, only this form has the drafts.
+            await PlainRefusals.WriteAsync(
+                http,
+                StatusCodes.Status429TooManyRequests,
+                "The member has no memory for this form now. Reload this page to send it again, or give the member more memory.");
         }
         catch (Exception error) when (error is InvalidDataException or IOException && !http.Response.HasStarted)
         {

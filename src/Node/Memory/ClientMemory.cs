@@ -16,6 +16,9 @@ internal sealed class ClientMemory(MemoryBudget budget, TimeProvider time, IHeap
 
     public RequestObjects Objects { get; } = new(budget);
 
+    /// <summary>SignalR's messages count apart, because a slow client holds them, and must not keep transactions out.</summary>
+    public RequestObjects Messages { get; } = new(budget);
+
     public Negotiations Negotiations { get; } = new(budget, time);
 
     public ClientBuffers Responses { get; } = new(budget.Responses, time);

@@ -34,7 +34,8 @@ public sealed class PageFormTests
     [InlineData("/ui/move", UrlEncoded, Large, true, 200, Large)]
     [InlineData("/ui/move", UrlEncoded, Large + 1, true, 413, 0)]
     [InlineData("/ui/move", UrlEncoded, Large + 1, false, 413, 0)]
-    [InlineData("/_blazor", "application/octet-stream", Large, true, 200, 0)]
+    [InlineData("/ui/login", "application/octet-stream", Large, true, 200, 0)]
+    [InlineData("/_blazor", UrlEncoded, Large, true, 200, 0)]
     [InlineData("/hubs/cluster", UrlEncoded, Large, true, 200, 0)]
     public async Task A_form_is_counted_or_refused(string path, string type, int bytes, bool hasLength, int status, int objectBytes)
     {
@@ -48,6 +49,17 @@ public sealed class PageFormTests
         Assert.True(objectBytes == 0 || _budget.Requests.UsedBytes >= bytes);
         await _exchange.CompleteAsync();
         Assert.Equal((0, 0), (_memory.Objects.UsedBytes, _budget.Requests.UsedBytes));
+    }
+
+    [Fact]
+    public async Task A_page_that_waits_for_its_turn_holds_no_form()
+    {
+        DefaultHttpContext http = RequestOf("/ui/keys", new byte[Small]);
+        http.Request.Method = "GET";
+
+        await PageForms.AdmitAsync(http, static _ => Task.CompletedTask);
+
+        Assert.Equal((200, 0), (http.Response.StatusCode, _budget.Requests.UsedBytes));
     }
 
     [Fact]

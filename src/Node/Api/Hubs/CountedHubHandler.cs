@@ -10,6 +10,7 @@ namespace WebEtcd.Node.Api.Hubs;
 /// <summary>Serves the connections of the hub and of pages, and counts what they receive from the handshake on.</summary>
 internal sealed class CountedHubHandler<[DynamicallyAccessedMembers(HubMembers.Called)] THub>(
     ClientMemory memory,
+    TimeProvider time,
     HubLifetimeManager<THub> lifetimes,
     IHubProtocolResolver protocols,
     IOptions<HubOptions> globalOptions,
@@ -23,7 +24,7 @@ internal sealed class CountedHubHandler<[DynamicallyAccessedMembers(HubMembers.C
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         IDuplexPipe transport = connection.Transport;
-        using CountedInput input = new(transport.Input, memory.Objects);
+        using CountedInput input = new(transport.Input, memory.Messages, time);
         connection.Transport = new CountedTransport(input, transport.Output);
         await base.OnConnectedAsync(connection);
     }
