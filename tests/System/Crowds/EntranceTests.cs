@@ -124,7 +124,7 @@ public sealed class EntranceTests : ClusterTest
             }
             catch (Exception error) when (error is HttpRequestException or IOException or InvalidDataException or OperationCanceledException or WebSocketException)
             {
-                return (error.GetBaseException().Message, true);
+                return ($"{error.GetBaseException().Message} after {clock.Elapsed.TotalSeconds:F0} s", true);
             }
         }));
 

@@ -22,9 +22,11 @@ internal static class MemberMetrics
         Eventually.TrueAsync($"the expected value of {name}", async () => holds(await ReadAsync(member, name)));
 
     /// <summary>The sum of all samples whose name and labels begin with the text.</summary>
-    public static async Task<double> ReadAsync(ClusterMember member, string name)
+    public static Task<double> ReadAsync(ClusterMember member, string name) => ReadAsync(member.Process.Http, name);
+
+    public static async Task<double> ReadAsync(HttpClient http, string name)
     {
-        string page = await member.Process.Http.GetStringAsync(new Uri("/metrics", UriKind.Relative), TestContext.Current.CancellationToken);
+        string page = await http.GetStringAsync(new Uri("/metrics", UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Contains(name.Split('{')[0], page, StringComparison.Ordinal);
         return Regex.Matches(page, $@"^{Regex.Escape(name)}\S* (\S+)$", RegexOptions.Multiline)
             .Sum(sample => double.Parse(sample.Groups[1].Value, CultureInfo.InvariantCulture));

@@ -53,6 +53,7 @@ public sealed class TunnelJourneyTests(ChromiumFixture chromium)
     [Theory]
     [InlineData("**/_blazor/negotiate*", 403, "--trusted-proxies")]
     [InlineData("**/_blazor/negotiate*", 404, "may not pass on the path /_blazor")]
+    [InlineData("**/_blazor/negotiate*", 429, "Too many connections")]
     [InlineData("**/_blazor/negotiate*", 401, "Reload the page to sign in")]
     [InlineData("**/_blazor?*", 503, "no memory for a further page")]
     public async Task A_page_whose_first_connection_is_refused_names_the_likely_cause(string address, int status, string cause)
