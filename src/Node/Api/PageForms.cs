@@ -51,7 +51,8 @@ internal static class PageForms
         int maxBytes = large?.MaxBytes ?? MaxBytes;
         if (http.Request.ContentLength > maxBytes || await ReadAsync(http, maxBytes, large is null ? Copies : 1) is not { } body)
         {
-            await PlainRefusals.WriteAsync(http, StatusCodes.Status413PayloadTooLarge, $"The form is larger than {maxBytes >> 10} KiB.");
+            await PlainRefusals.WriteAsync(
+                http, StatusCodes.Status413PayloadTooLarge, $"The form is larger than {maxBytes >> 10} KiB. Go back, and enter less text.");
             return;
         }
 
