@@ -179,6 +179,9 @@ internal sealed class StorageWorld
     internal void Append(int count, bool skipSync)
     {
         HardState hard = _log.HardState;
+
+        // A member syncs its first term before it applies an entry. So a start takes records without any WAL for a loss.
+        skipSync &= hard.Term > 0;
         var entries = new List<Entry>();
         ulong next = _log.LastIndex + 1;
         if (_random.Next(IsFollower ? 2 : 8) == 0 || hard.Term == 0)
