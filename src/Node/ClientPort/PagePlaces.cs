@@ -6,9 +6,9 @@ namespace WebEtcd.Node.ClientPort;
 /// <summary>Counts each page of the dashboard for as long as its live connection lasts, and refuses a page for which there is no memory.</summary>
 internal static class PagePlaces
 {
-    // A proxy may serve the pages below a path of its own. The router ignores case, and a slash at the end.
+    // Call it behind the REST API, whose paths contain keys. The router ignores case, and a slash at the end.
     public static void UsePagePlaces(this IApplicationBuilder app) => app.Use(static next => http =>
-        http.Request.Path.Value.AsSpan().TrimEnd('/').EndsWith("/_blazor", StringComparison.OrdinalIgnoreCase)
+        http.Request.Path.Value.AsSpan().TrimEnd('/').Equals("/_blazor", StringComparison.OrdinalIgnoreCase)
         && http.Features.Get<IConnectionMemory>() is ConnectionCharge charge
             ? ServePageAsync(http, charge, next)
             : next(http));

@@ -278,11 +278,6 @@ internal static partial class ServerProgram
 
     private static void MapRoutes(WebApplication app, NodeOptions options)
     {
-        if (options.Dashboard.Enabled)
-        {
-            app.UsePagePlaces();
-        }
-
         app.MapApis(options.Proxy, MapPages, RestrictPorts);
 
         void MapPages(LazyPipeline pages)
@@ -291,6 +286,7 @@ internal static partial class ServerProgram
             pages.MapPlayground();
             if (options.Dashboard.Enabled)
             {
+                pages.UsePagePlaces();
                 pages.MapDashboard();
             }
         }

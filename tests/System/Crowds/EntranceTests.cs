@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.SystemTests.Client;
 using WebEtcd.SystemTests.Harness;
@@ -80,6 +81,18 @@ public sealed class EntranceTests : ClusterTest
                 async (_, cancellation) => outcomes[await negotiation.SendAsync(http, visitor, cancellation)] = true);
             return outcomes.Keys.Order();
         }
+    }
+
+    [Fact]
+    public async Task A_key_that_is_named_like_the_live_connection_is_not_counted_as_a_page()
+    {
+        ClusterMember member = await StartNodeAsync();
+        using HttpClient http = NewClient(member);
+
+        using HttpResponseMessage watch = await http.GetAsync("/api/v1/watch/site/_blazor/?prefix", HttpCompletionOption.ResponseHeadersRead);
+
+        watch.EnsureSuccessStatusCode();
+        Assert.InRange(await MemberMetrics.ReadAsync(member, MemberMetrics.Used("connections")), 1, ConnectionGuard.PageBytes - 1);
     }
 
     private async Task CrowdFullyAsync(IEnumerable<KeyValuePair<string, CrowdRequest[]>> cases) =>
