@@ -35,11 +35,9 @@ internal static class PageForms
         {
             // After a move, only this form has the drafts.
             await PlainRefusals.WriteAsync(
-                http,
-                StatusCodes.Status429TooManyRequests,
-                "The member has no memory for this form now. Reload this page to send it again, or give the member more memory.");
+                http, StatusCodes.Status429TooManyRequests, $"{error.Error.Detail ?? error.Message} Reload this page to send the form again.");
         }
-        catch (Exception error) when (error is InvalidDataException or IOException && !http.Response.HasStarted)
+        catch (Exception error) when (error is InvalidDataException or (IOException and not BadHttpRequestException) && !http.Response.HasStarted)
         {
             await PlainRefusals.WriteAsync(http, StatusCodes.Status400BadRequest, "The form is malformed, or has too many or too long fields.");
         }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Api;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Testing;
 
@@ -97,6 +98,20 @@ public sealed class PageFormTests
         await PageForms.AdmitAsync(http, static async request => await request.Request.ReadFormAsync());
 
         Assert.Equal(400, http.Response.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_stalled_or_late_form_is_not_blamed_on_memory_or_on_its_syntax()
+    {
+        DefaultHttpContext stalled = RequestOf("/ui/login", []);
+        using MemoryStream answer = new();
+        stalled.Response.Body = answer;
+
+        await PageForms.AdmitAsync(stalled, static _ => throw new EtcdException(MemoryErrors.Stalled));
+
+        Assert.Matches("^The client stalled .* Reload this page", Encoding.UTF8.GetString(answer.ToArray()));
+        await Assert.ThrowsAsync<BadHttpRequestException>(
+            () => PageForms.AdmitAsync(RequestOf("/ui/login", []), static _ => throw new BadHttpRequestException("too slow", 408)));
     }
 
     [Theory]
