@@ -36,9 +36,9 @@ public sealed class DoctorPlanTests
     [Theory]
     [InlineData("0.1.0", true, "it runs release 0.1.0")]
     [InlineData("0.27.1010857", true, "it runs release 0.27.1010857, and this release")]
-    [InlineData("0.27.1051105", true, "works only with 0.27.1051106 or later")]
+    [InlineData("0.27.1081632", true, "works only with 0.27.1081633 or later")]
     [InlineData("", false, "its release cannot report the state of its data")]
-    [InlineData("0.27.1051106", true, null)]
+    [InlineData("0.27.1081633", true, null)]
     [InlineData("0.2.0", true, null)]
     public async Task A_running_member_of_an_old_release_is_unread_and_no_plan_gives_it_up(string release, bool hasState, string? reason)
     {

@@ -15,10 +15,10 @@ public sealed class OldReleaseTests
     private const string New = "0.27.10011200";
 
     [Theory]
-    [InlineData("0.27.1051105", New, false)]
+    [InlineData("0.27.1081632", New, false)]
     [InlineData("0.26.12310000", New, false)]
     [InlineData("0.1.0", "0.2.0", false)]
-    [InlineData("0.27.1051106", New, true)]
+    [InlineData("0.27.1081633", New, true)]
     [InlineData("0.27.10010000", New, true)]
     [InlineData("0.100.1010000", New, true)]
     [InlineData("0.2.0", New, true)]

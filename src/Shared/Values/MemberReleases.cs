@@ -4,7 +4,7 @@ namespace WebEtcd.Shared.Values;
 public static class MemberReleases
 {
     /// <summary>The previous release. Raise it with each release.</summary>
-    public const string Oldest = "0.27.1051106";
+    public const string Oldest = "0.27.1081633";
 
     public const string Step = "Stop it, and start it with this release.";
 

@@ -14,7 +14,7 @@ namespace WebEtcd.SystemTests.Kubernetes;
 public sealed partial class ChartPodTests(ApiServer api)
 {
     /// <summary>The previous release.</summary>
-    private const string EarlierRelease = "3eea05cd";
+    private const string EarlierRelease = "c27fc5b8";
 
     [Fact]
     public async Task A_failed_installation_is_mended_and_no_upgrade_or_lower_size_loses_its_data()

@@ -31,6 +31,7 @@ public sealed class ReleasedDataTests : IDisposable
         new("492ed47", "r13", 236, 204, 4069670412, 12, "kim:k11m"),
         new("2039fcd", "r14", 236, 204, 1892985213, 12, "kim:k11m"),
         new("3eea05c", "r15", 236, 204, 2673457775, 12, "kim:k11m"),
+        new("c27fc5b", "r16", 236, 204, 2012589132, 12, "kim:k11m"),
     ];
 
     private readonly TestDirectory _directory = new();
