@@ -314,13 +314,36 @@ internal sealed class Authorizer(
                 return await IdentifyByNamedTokenAsync(token, user: null, state, context) ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
             }
 
-            AuthIdentity? identity = signOuts.Contains(token)
+            AuthIdentity? read = signOuts.Contains(token)
                 ? null
                 : await tokens.ReadAsync(token, state.Revision, context.Cancellation);
-            return identity ?? throw new EtcdException(EtcdErrors.InvalidAuthToken);
+            return read is { } identity && await HasCurrentPasswordAsync(token, identity, state, context)
+                ? identity
+                : throw new EtcdException(EtcdErrors.InvalidAuthToken);
         }
 
         return context.CertificateUser is { } user ? new AuthIdentity(user, state.Revision) : default;
+    }
+
+    /// <summary>
+    /// A JWT that is ahead of this member may be for a password that the member has not applied yet. But a JWT from before a restore is
+    /// ahead too, so the member catches up and compares again.
+    /// </summary>
+    /// <exception cref="EtcdException">This member cannot catch up.</exception>
+    private async ValueTask<bool> HasCurrentPasswordAsync(string token, AuthIdentity identity, AuthState state, CallContext context)
+    {
+        if (!tokens.IsForOtherPassword(token, identity.User!, state))
+        {
+            return true;
+        }
+
+        if (identity.Revision <= state.Revision)
+        {
+            return false;
+        }
+
+        await reads.ConfirmAsync(context);
+        return !tokens.IsForOtherPassword(token, identity.User!, auth.State);
     }
 
     private async ValueTask<AuthIdentity?> IdentifyByNamedTokenAsync(string text, string? user, AuthState state, CallContext context) =>

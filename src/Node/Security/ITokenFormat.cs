@@ -13,7 +13,8 @@ internal interface ITokenFormat
     /// <summary>Completes the token after the authentication was applied.</summary>
     /// <param name="index">Log index of the authentication.</param>
     /// <param name="revision">The auth revision under which the password was checked.</param>
-    string Finish(TokenDraft draft, string index, string user, ulong revision);
+    /// <param name="passwordHash">The stored hash against which the password was checked.</param>
+    string Finish(TokenDraft draft, string index, string user, ulong revision, ReadOnlySpan<byte> passwordHash);
 
     /// <summary>Returns the user of a token, and extends the token's life if it is stored; null if this member does not accept the token.</summary>
     /// <param name="revision">The current auth revision.</param>
@@ -22,6 +23,12 @@ internal interface ITokenFormat
 
     /// <summary>Returns the user of a token; null if the token is not valid. Does not extend the token's life.</summary>
     string? OwnerOf(string token);
+
+    /// <summary>
+    /// Whether a verified token was issued for a password that its user does not have in this state. A stored token needs no such check,
+    /// because members forget it when they apply the change.
+    /// </summary>
+    bool IsForOtherPassword(string token, string user, AuthState state) => false;
 
     /// <summary>
     /// Returns a token that belongs to the login of <paramref name="previous"/>, and lasts as long as the newer of two valid tokens.

@@ -14,13 +14,20 @@ namespace WebEtcd.Node.Security;
 /// <summary>
 /// Signed tokens, which members do not store: a token contains the user, the auth revision and its expiry. Only the configured algorithm is accepted, even if
 /// the token's header names another one. As in etcd, any change of users or roles makes all tokens outdated.
+/// Root may still use an outdated token for requests without keys, so a token is also bound to the password of its user.
 /// </summary>
 internal sealed class JwtTokens(TokenOptions options, JwtKey key, TimeProvider time) : ITokenFormat
 {
     /// <summary>In a renewed token, the fingerprint of the first token of its login.</summary>
     private const string LoginClaim = "webetcd_login";
 
+    /// <summary>The fingerprint of the user's password hash. Tokens of other issuers have none.</summary>
+    private const string PasswordClaim = "webetcd_password";
+
+    private const int PasswordFingerprintBytes = 12;
+
     private static readonly byte[] LoginClaimBytes = Encoding.UTF8.GetBytes(LoginClaim);
+    private static readonly byte[] PasswordClaimBytes = Encoding.UTF8.GetBytes(PasswordClaim);
     private static readonly EtcdError VerifyOnly = new(StatusCode.Unknown, "auth: token signing attempted with verify-only key");
 
     public TokenDraft Begin() => key.CanSign ? new TokenDraft("", "") : throw new EtcdException(VerifyOnly);
@@ -29,29 +36,14 @@ internal sealed class JwtTokens(TokenOptions options, JwtKey key, TimeProvider t
     /// Returns the fingerprint that all tokens of a renewed login share; null for other tokens.
     /// It does not verify the token, so use it only to refuse one.
     /// </summary>
-    public static string? FirstLoginOf(string token)
-    {
-        if (token.Split('.') is not [_, var part, _] || Decode(part) is not { } claims || claims.AsSpan().IndexOf(LoginClaimBytes) < 0)
-        {
-            return null;
-        }
+    public static string? FirstLoginOf(string token) => FindClaim(token, LoginClaimBytes);
 
-        try
-        {
-            using var parsed = JsonDocument.Parse(claims);
-            return parsed.RootElement.TryGetProperty(LoginClaim, out JsonElement login) ? login.GetString() : null;
-        }
-        catch (Exception error) when (error is JsonException or InvalidOperationException)
-        {
-            return null;
-        }
-    }
-
-    public string Finish(TokenDraft draft, string index, string user, ulong revision) => Sign(new JsonObject
+    public string Finish(TokenDraft draft, string index, string user, ulong revision, ReadOnlySpan<byte> passwordHash) => Sign(new JsonObject
     {
         ["username"] = user,
         ["revision"] = revision,
         ["exp"] = (time.GetUtcNow() + options.TimeToLive).ToUnixTimeSeconds(),
+        [PasswordClaim] = FingerprintOf(passwordHash),
 
         // Without it, two logins within a second would get the same token, and a sign-out would end both.
         ["jti"] = Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(12)),
@@ -74,6 +66,32 @@ internal sealed class JwtTokens(TokenOptions options, JwtKey key, TimeProvider t
     public ValueTask<AuthIdentity?> ReadAsync(string token, ulong revision, CancellationToken cancellation) => ValueTask.FromResult(Read(token));
 
     public string? OwnerOf(string token) => Read(token)?.User;
+
+    public bool IsForOtherPassword(string token, string user, AuthState state) =>
+        FindClaim(token, PasswordClaimBytes) is { } claim && (state.FindUser(user) is not { } found || claim != FingerprintOf(found.Password.Span));
+
+    /// <summary>The hash has a salt that the token lacks, so the fingerprint allows no guessing of the password.</summary>
+    private static string FingerprintOf(ReadOnlySpan<byte> passwordHash) =>
+        Base64Url.EncodeToString(SHA256.HashData(passwordHash).AsSpan(0, PasswordFingerprintBytes));
+
+    /// <summary>Returns the text of a claim without verifying the token; null if it has none.</summary>
+    private static string? FindClaim(string token, byte[] name)
+    {
+        if (token.Split('.') is not [_, var part, _] || Decode(part) is not { } claims || claims.AsSpan().IndexOf(name) < 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var parsed = JsonDocument.Parse(claims);
+            return parsed.RootElement.TryGetProperty(name, out JsonElement claim) ? claim.GetString() : null;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
 
     private string Sign(JsonObject claims)
     {

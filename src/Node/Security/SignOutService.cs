@@ -48,8 +48,8 @@ internal sealed class SignOutService(
         bool isOtherUser = false;
         if (await FindLoginAsync(previous, state) is { } old && await FindLoginAsync(token, state) is { } fresh)
         {
-            // Root's outdated JWT still manages users, so it must not outlive the sign-in that follows a new password.
-            bool isOutdated = old.Revision < Math.Max(state.Revision, fresh.Revision);
+            // Root's outdated JWT still manages users, so a sign-in ends it. After a restore, only its password shows that it is outdated.
+            bool isOutdated = old.Revision < Math.Max(state.Revision, fresh.Revision) || tokens.IsForOtherPassword(previous, old.User!, state);
             bool reachesFewerMembers = LocalSessions.IsLocal(previous) && !LocalSessions.IsLocal(token);
             isOtherUser = old.User != fresh.User;
             kept = isOtherUser || isOutdated || reachesFewerMembers ? null : tokens.Renew(previous, token) ?? previous;

@@ -47,7 +47,7 @@ internal sealed class SimpleTokens(ConsensusState state, MonotonicClock clock, T
         return new TokenDraft(secret, TokenFingerprint.OfSecret(secret));
     }
 
-    public string Finish(TokenDraft draft, string index, string user, ulong revision) => $"{draft.Secret}.{index}";
+    public string Finish(TokenDraft draft, string index, string user, ulong revision, ReadOnlySpan<byte> passwordHash) => $"{draft.Secret}.{index}";
 
     public async ValueTask<AuthIdentity?> ReadAsync(string token, ulong revision, CancellationToken cancellation)
     {

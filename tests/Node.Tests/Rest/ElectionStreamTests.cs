@@ -19,7 +19,7 @@ public sealed class ElectionStreamTests : IDisposable
 
     public void Dispose() => File.Delete(_keyFile);
 
-    /// <summary>A JWT stays valid after a new password, so repeating its check would not end the stream.</summary>
+    /// <summary>A stream outlasts its token, so it does not repeat the check of that token.</summary>
     [Theory]
     [InlineData("alice", true)]
     [InlineData("root", false)]

@@ -32,7 +32,7 @@ public sealed class JwtTests : IDisposable
     public async Task Only_a_member_with_the_key_accepts_a_token(string method)
     {
         JwtTokens tokens = Open(OptionsOf(method, "one"));
-        string token = tokens.Finish(tokens.Begin(), "5", "alice", 3);
+        string token = tokens.Finish(tokens.Begin(), "5", "alice", 3, []);
         Assert.Equal(new AuthIdentity("alice", 3), await ReadAsync(tokens, token));
         Assert.Null(await ReadAsync(Open(OptionsOf(method, "two")), token));
         string[] parts = token.Split('.');
@@ -219,9 +219,9 @@ public sealed class JwtTests : IDisposable
         var time = new ManualTime();
         TokenOptions options = OptionsOf("HS256", "one");
         JwtTokens tokens = new(options, JwtKey.Load(options), time);
-        string older = tokens.Finish(tokens.Begin(), "5", "alice", 3);
+        string older = tokens.Finish(tokens.Begin(), "5", "alice", 3, []);
         time.Advance(options.TimeToLive - TimeSpan.FromSeconds(5));
-        string newer = tokens.Finish(tokens.Begin(), "6", "alice", 3);
+        string newer = tokens.Finish(tokens.Begin(), "6", "alice", 3, []);
         string renewed = (isPreviousNewer ? tokens.Renew(newer, older) : tokens.Renew(older, newer))!;
 
         time.Advance(options.TimeToLive - TimeSpan.FromSeconds(5));
@@ -235,7 +235,7 @@ public sealed class JwtTests : IDisposable
     {
         TokenOptions options = OptionsOf("HS256", "one");
         JwtTokens tokens = new(options, JwtKey.Load(options), new ManualTime());
-        string LogIn() => TokenFingerprint.OfToken(tokens.Finish(tokens.Begin(), "5", "alice", 3));
+        string LogIn() => TokenFingerprint.OfToken(tokens.Finish(tokens.Begin(), "5", "alice", 3, []));
         Assert.NotEqual(LogIn(), LogIn());
     }
 

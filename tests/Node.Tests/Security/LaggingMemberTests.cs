@@ -41,7 +41,7 @@ public sealed class LaggingMemberTests
     {
         public TokenDraft Begin() => throw new NotSupportedException();
 
-        public string Finish(TokenDraft draft, string index, string user, ulong revision) => user;
+        public string Finish(TokenDraft draft, string index, string user, ulong revision, ReadOnlySpan<byte> passwordHash) => user;
 
         public string OwnerOf(string token) => token;
 

@@ -32,7 +32,7 @@ public sealed class TokenTests
         _witness = new Witness(_there);
         _here = TestParts.Tokens(_state, clock, TimeToLive, lastReplayedIndex: Index, _witness, () => _caughtUp.Task);
         TokenDraft draft = _there.Begin();
-        _token = _there.Finish(draft, $"{Index}", User, 1);
+        _token = _there.Finish(draft, $"{Index}", User, 1, []);
         ((ITokenRegistry)_here).Assign(User, draft.Fingerprint, Index);
         ((ITokenRegistry)_there).Assign(User, draft.Fingerprint, Index);
     }

@@ -96,7 +96,9 @@ internal static class HubAccess
         }
         catch (HubException error)
         {
-            http.Response.StatusCode = StatusCodes.Status401Unauthorized;
+            // Without a leader, a member cannot judge every token, and the client must not discard it.
+            bool isUnjudged = error.InnerException is EtcdException { Error.Code: StatusCode.Unavailable };
+            http.Response.StatusCode = isUnjudged ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status401Unauthorized;
             await http.Response.WriteAsync($"The hub needs the token of a user: {error.Message}", http.RequestAborted);
             return;
         }
@@ -115,7 +117,7 @@ internal static class HubAccess
         }
         catch (EtcdException error)
         {
-            throw new HubException(error.Message);
+            throw new HubException(error.Message, error);
         }
     }
 

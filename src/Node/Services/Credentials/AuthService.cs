@@ -77,7 +77,7 @@ internal sealed class AuthService(
             }
 
             string index = response.Token[(response.Token.LastIndexOf('.') + 1)..];
-            response.Token = tokens.Finish(draft, index, request.Name, state.Revision);
+            response.Token = tokens.Finish(draft, index, request.Name, state.Revision, state.FindUser(request.Name)!.Password.Span);
             headers.Fill(response.Header);
             return response;
         }

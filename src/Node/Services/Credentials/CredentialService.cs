@@ -54,7 +54,7 @@ internal sealed class CredentialService(
 
         if (state.IsEnabled && caller.Revision < state.Revision)
         {
-            // An outdated JWT may be from before a change of the password, and must not become a lasting credential.
+            // An outdated JWT of another issuer may be from before a change of the password, and must not become a lasting credential.
             throw new EtcdException(EtcdErrors.InvalidAuthToken);
         }
 

@@ -15,7 +15,7 @@ public sealed class TokenOwnerTests
         SimpleTokens tokens = TestParts.Tokens(TestParts.State(appliedIndex: 5), new MonotonicClock(time), TimeSpan.FromSeconds(10), 0);
         TokenDraft draft = tokens.Begin();
         ((ITokenRegistry)tokens).Assign("alice", draft.Fingerprint, 5);
-        string token = tokens.Finish(draft, "5", "alice", 1);
+        string token = tokens.Finish(draft, "5", "alice", 1, []);
         Assert.Equal("alice", (await tokens.ReadAsync(token, 1, CancellationToken.None))?.User);
         for (int second = 0; second < 10; second++)
         {
