@@ -57,17 +57,9 @@ internal static class FollowServices
             return StandbyGuard.WithoutSource(machine);
         }
 
-        SourceReadBarrier? barrier = services.GetRequiredService<FollowOptions>().ForwardsWrites
-            ? CreateBarrier(source, machine, services.GetRequiredService<TimeProvider>())
-            : null;
-        return StandbyGuard.ForSource(machine, source.Name, barrier is null ? null : barrier.WaitAsync);
+        var barrier = SourceReadBarrier.For(source, machine, services.GetRequiredService<TimeProvider>());
+        return StandbyGuard.ForSource(machine, source.Name, barrier.WaitAsync, services.GetRequiredService<FollowOptions>().ForwardsWrites);
     }
-
-    private static SourceReadBarrier CreateBarrier(IFollowSource source, EtcdStateMachine machine, TimeProvider time) => new(
-        () => machine.Follow.ServiceError is not null,
-        async () => (await HistoryGuard.ReadSameSourceAsync(source, machine, CancellationToken.None)).Revision,
-        new RevisionWaits(() => machine.Kv.CurrentRevision, time),
-        time);
 
     private static CopyCluster CreateCluster(IServiceProvider services)
     {

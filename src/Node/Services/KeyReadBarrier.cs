@@ -24,19 +24,16 @@ internal sealed class KeyReadBarrier(ReadIndexCoordinator reads, StateBarrier st
         return state.WaitAsync(context);
     }
 
-    /// <summary>For a linearizable read. A standby that forwards writes also waits for the writes that its source has acknowledged.</summary>
+    /// <summary>For a linearizable read. A standby also waits for the writes that its source has acknowledged.</summary>
     /// <exception cref="EtcdException">As <see cref="WaitForStateAsync"/>, or no quorum has confirmed the read.</exception>
     public ValueTask WaitAsync(CallContext context)
     {
         standby.RequireKeys();
-        if (standby.SourceBarrier is { } barrier && !context.AcceptsLocalState)
-        {
-            return WaitForBothAsync(barrier, context.Cancellation);
-        }
-
-        // Without a leader, a read round lets a page through to the local state.
-        return state.HasState ? reads.WaitAsync(context) : WaitForFirstReadAsync(context);
+        return standby.FindSourceBarrier(context) is { } barrier ? WaitForBothAsync(barrier, context) : WaitForOwnClusterAsync(context);
     }
+
+    /// <summary>Without a leader, a read round lets a page through to the local state.</summary>
+    private ValueTask WaitForOwnClusterAsync(CallContext context) => state.HasState ? reads.WaitAsync(context) : WaitForFirstReadAsync(context);
 
     private async ValueTask WaitForFirstReadAsync(CallContext context)
     {
@@ -44,9 +41,9 @@ internal sealed class KeyReadBarrier(ReadIndexCoordinator reads, StateBarrier st
         await reads.WaitAsync(context);
     }
 
-    private async ValueTask WaitForBothAsync(Func<CancellationToken, ValueTask> barrier, CancellationToken cancellation)
+    private async ValueTask WaitForBothAsync(Func<CancellationToken, ValueTask> barrier, CallContext context)
     {
-        await reads.WaitAsync(cancellation);
-        await barrier(cancellation);
+        await WaitForOwnClusterAsync(context);
+        await barrier(context.Cancellation);
     }
 }

@@ -61,6 +61,11 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         },
         cancellation);
 
+    public Task<long> ReadRevisionAsClientAsync(CancellationToken cancellation) => connection.RunAsync(
+        static async (calls, options) =>
+            (await calls.AsyncUnaryCall(SourceMethods.Range, null, SourceConnection.AsClient(options), SmallRead)).Header.Revision,
+        cancellation);
+
     public Task<SourceUsers> ReadUsersAsync(CancellationToken cancellation) => _users.ReadAsync(cancellation);
 
     /// <summary>No call returns that revision, so this searches for the first one that can be read.</summary>

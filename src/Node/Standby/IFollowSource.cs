@@ -17,6 +17,9 @@ internal interface IFollowSource : IAsyncDisposable
     /// <summary>Reads the state of the source with a linearizable read: every write that was acknowledged before the call has at most the returned revision.</summary>
     Task<SourceState> ReadStateAsync(CancellationToken cancellation);
 
+    /// <summary>Reads the revision as a client would. A source that is a standby asks its own source for this call, and for no other.</summary>
+    Task<long> ReadRevisionAsClientAsync(CancellationToken cancellation);
+
     /// <summary>Reads the version of the users and roles. Needs the role root, and is a log entry in etcd.</summary>
     Task<SourceUsers> ReadUsersAsync(CancellationToken cancellation);
 

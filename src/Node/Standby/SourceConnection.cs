@@ -6,6 +6,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using WebEtcd.Cli;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -26,6 +27,8 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
 
     // The member has not executed the call. Another member may.
     private static readonly string[] NotExecutedTexts = ["no leader", "rpc not supported for learner", "too many requests"];
+
+    private static readonly Metadata.Entry Replication = new(StandbyGuard.ReplicationHeader, "true");
 
     private readonly Lock _lock = new();
     private SourceChannels? _channels;
@@ -186,6 +189,9 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
             : new SourceRefusalException(text, new EtcdError((Shared.Errors.StatusCode)fault.StatusCode, fault.Status.Detail), error);
     }
 
+    /// <summary>Returns the options of a call without the mark of replication.</summary>
+    public static CallOptions AsClient(CallOptions call) => call.WithHeaders([.. call.Headers!.Where(static header => header != Replication)]);
+
     public static bool IsFault(Exception error) => error is RpcException or OperationCanceledException or IOException or HttpRequestException or CryptographicException or UnauthorizedAccessException or InvalidOperationException;
 
     public void Dispose()
@@ -224,7 +230,7 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
 
     private static CallOptions CreateOptions(string? token, CancellationToken cancellation)
     {
-        Metadata headers = [];
+        Metadata headers = [Replication];
         if (!string.IsNullOrEmpty(token))
         {
             headers.Add("token", token);

@@ -36,6 +36,9 @@ public sealed class CallContext
     /// </summary>
     public bool IsFromPage { get; init; }
 
+    /// <summary>True if a standby cluster or a console makes the call to copy this cluster. Its reads do not wait for this cluster's own source.</summary>
+    public bool IsReplication { get; init; }
+
     /// <summary>True if a page makes the call by itself, for example to stay up to date. The audit log leaves out such a read when it fails.</summary>
     public bool IsAutomatic { get; init; }
 
@@ -118,6 +121,7 @@ public sealed class CallContext
         RequireLeader = RequireLeader || isBlockingRead,
         AcceptsLocalState = AcceptsLocalState && keepsLocalState,
         IsFromPage = IsFromPage,
+        IsReplication = IsReplication,
         IsAutomatic = IsAutomatic,
         ReadsInBursts = ReadsInBursts,
         Peer = Peer,

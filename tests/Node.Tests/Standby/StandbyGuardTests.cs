@@ -35,7 +35,7 @@ public sealed class StandbyGuardTests
     [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Reads_and_health_need_the_source_only_if_writes_are_forwarded(bool forwardsWrites)
+    public async Task Reads_need_the_source_but_health_and_downloads_only_if_writes_are_forwarded(bool forwardsWrites)
     {
         await using AuthNode node = await AuthNode.StartAsync(_follow, $"--follow-forward-writes={forwardsWrites}");
         node.Get<AnnouncementWait>().MarkAnnounced();
@@ -43,11 +43,16 @@ public sealed class StandbyGuardTests
         KeyReadBarrier reads = node.Get<KeyReadBarrier>();
 
         EtcdError?[] errors = await Task.WhenAll(
-            RpcMatrixTests.ErrorOfAsync(() => reads.WaitAsync(CallContext.None).AsTask()),
+            RpcMatrixTests.ErrorOfAsync(() => reads.WaitAsync(new CallContext { IsFromPage = true }).AsTask()),
             RpcMatrixTests.ErrorOfAsync(() => node.Get<INodeHealth>().LinearizableReadAsync(CancellationToken.None).AsTask()));
 
         Assert.All(errors, error => Assert.Equal(forwardsWrites ? StatusCode.Unavailable : null, error?.Code));
+        EtcdError? refusal = await RpcMatrixTests.ErrorOfAsync(() => ReadAsync(node));
+        Assert.Equal(StatusCode.Unavailable, refusal?.Code);
+        Assert.Contains("A serializable read", refusal!.Message, StringComparison.Ordinal);
+        await node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("k"), Serializable = true }, CallContext.None);
         await reads.WaitAsync(new CallContext { AcceptsLocalState = true });
+        await reads.WaitAsync(new CallContext { IsReplication = true }.WithoutLocalState());
     }
 
     [Theory]
@@ -68,7 +73,7 @@ public sealed class StandbyGuardTests
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
-    public async Task A_cluster_that_had_keys_before_it_got_the_flag_keeps_its_reads_and_backups()
+    public async Task A_cluster_that_had_keys_before_it_got_the_flag_keeps_its_serializable_reads_and_backups()
     {
         AuthNode first = await AuthNode.StartAsync();
         await first.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("k") }, CallContext.None);
@@ -77,6 +82,7 @@ public sealed class StandbyGuardTests
 
         Assert.Single((await node.Keys.RangeAsync(new RangeRequest { Key = AuthNode.Bytes("k"), Serializable = true }, CallContext.None)).Kvs);
         Assert.NotEmpty(await node.Get<IMaintenanceService>().SnapshotAsync(new SnapshotRequest(), CallContext.None).ToListAsync());
+        Assert.Contains("has not begun to replicate", (await RpcMatrixTests.ErrorOfAsync(() => ReadAsync(node)))?.Message, StringComparison.Ordinal);
     }
 
     private static async Task BeginFollowingAsync(AuthNode node, string evidence)

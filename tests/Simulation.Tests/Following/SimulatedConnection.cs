@@ -26,6 +26,8 @@ internal class SimulatedConnection(SimulatedSource source, Scheduler scheduler, 
         () => new SourceState(Source.ClusterId, "3.5.0", Source.Revision, IsFenced) { CommitIndex = Source.Index, AppliedIndex = Source.Index },
         cancellation);
 
+    public Task<long> ReadRevisionAsClientAsync(CancellationToken cancellation) => AnswerAsync(() => Source.Revision, cancellation);
+
     public Task<SourceUsers> ReadUsersAsync(CancellationToken cancellation) =>
         AnswerAsync(() => new SourceUsers(Source.Machine.Auth.State.Revision, Source.Machine.Auth.IsEnabled, IsExact: true), cancellation);
 

@@ -8,6 +8,7 @@ using WebEtcd.Http2;
 using WebEtcd.Node.Api.Counting;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Services;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -86,6 +87,7 @@ internal sealed class GrpcCall : IDisposable
         {
             Token = BearerToken.Parse(headers["token"].FirstOrDefault() ?? headers.Authorization.FirstOrDefault()),
             RequireLeader = headers["hasleader"] == "true",
+            IsReplication = headers.ContainsKey(StandbyGuard.ReplicationHeader),
             CertificateUser = certificateUser,
             Peer = peer?.Peer ?? $"{http.Connection.RemoteIpAddress}:{http.Connection.RemotePort}",
             Origin = NoteHeader.AddFromGrpc(_connection?.OriginOf(ChangeSource.Grpc, headers, certificateUser), headers),

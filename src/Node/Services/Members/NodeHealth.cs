@@ -51,7 +51,7 @@ internal sealed class NodeHealth(
     {
         await reads.WaitAsync(new CallContext { Cancellation = cancellation });
         await announcementWait.WaitAsync(cancellation);
-        if (standby.SourceBarrier is { } barrier)
+        if (standby.HealthBarrier is { } barrier)
         {
             using var timeLimit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             timeLimit.CancelAfter(SourceTimeout);

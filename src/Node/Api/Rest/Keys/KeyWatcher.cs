@@ -202,7 +202,9 @@ internal sealed record WatchStart(long FromRevision, EventId After)
     public static async ValueTask<WatchStart> FindAsync(RestCall call, IKeyValueService keys, long fromRevision)
     {
         RangeRequest probe = ProbeOf(call);
-        long currentRevision = (await keys.RangeAsync(probe, call.Context)).Header.Revision;
+
+        // The probe is internal, so that a watch at a standby begins without the source, as it does over gRPC.
+        long currentRevision = (await keys.RangeAsync(probe, call.Context.AsInternal())).Header.Revision;
         EventId after = ParseLastEventId(call) ?? new EventId(fromRevision > 0 ? fromRevision - 1 : currentRevision, null);
         if (after.Revision > currentRevision)
         {
