@@ -62,7 +62,7 @@ internal sealed class CommandLine
         }
         else if (!allowsNoValue.TryGetValue(name, out bool canOmitValue))
         {
-            string? nearest = FlagSpelling.FindNearest(name, allowsNoValue.Keys);
+            string? nearest = FlagSpelling.ChooseHint(name, FlagSpelling.FindNearest(name, allowsNoValue.Keys), allowsNoValue.Keys);
             Errors.Add(nearest is null ? $"--{name} is not a known flag; --help lists them." : $"--{name} is not a known flag; did you mean --{nearest}?");
             SkipValue(args, ref index, value);
         }
@@ -107,8 +107,19 @@ internal static class FlagSpelling
 
         // Two edits turn any short name into any other.
         bool sharesLetters = best.Distance < Math.Min(name.Length, best.Name.Length);
-        return sharesLetters && best.Distance <= Math.Max(2, name.Length / 3) ? best.Name : null;
+
+        // Old releases of etcd have peer-ca-file, which differs from the flag of a revocation list in two letters.
+        bool isListForCa = name.Contains("ca", StringComparison.OrdinalIgnoreCase) && best.Name.EndsWith("crl-file", StringComparison.Ordinal);
+        return sharesLetters && !isListForCa && best.Distance <= Math.Max(2, name.Length / 3) ? best.Name : null;
     }
+
+    /// <summary>
+    /// Returns the name to suggest. One that begins with the unknown name is likelier than the nearest one: backup-key is short for
+    /// backup-key-file, not a typo of backup-keep. Null if no name is near, since many names begin with a short word.
+    /// </summary>
+    public static string? ChooseHint(string name, string? nearest, IEnumerable<string> knownNames) => nearest is null
+        ? null
+        : knownNames.Where(known => known.StartsWith(name, StringComparison.Ordinal)).MinBy(known => known.Length) ?? nearest;
 
     /// <summary>Like <see cref="FindNearest"/>, but allows at most two edits, and fewer for a short name.</summary>
     public static string? FindMistyped(string name, IEnumerable<string> knownNames) =>

@@ -199,7 +199,9 @@ internal sealed class PlaygroundNode(int number, PlaygroundPorts ports, string d
         }
     }
 
-    private static bool IsForeign(string variable) => ForeignVariables.Any(start => variable.StartsWith(start, StringComparison.OrdinalIgnoreCase));
+    /// <summary>The password of a real cluster's root would stop a node, which has no users.</summary>
+    internal static bool IsForeign(string variable) =>
+        variable == "ETCD_ROOT_PASSWORD" || ForeignVariables.Any(start => variable.StartsWith(start, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The folders show which nodes the last run of the playground had: the founders that were not removed, and the added nodes.</summary>
     private static bool IsKept(int number, string directory)

@@ -9,6 +9,7 @@ namespace WebEtcd.Node.Hosting;
 
 /// <summary>
 /// Keeps a node from serving other machines while authentication is off, since TLS alone leaves all keys open.
+/// It also holds for any node whose operator has set a root password in a variable that has no effect.
 /// The client port opens after all hosted services have started. A new member learns only from a quorum whether authentication is on.
 /// </summary>
 internal sealed partial class AuthenticationGate(
@@ -32,17 +33,34 @@ internal sealed partial class AuthenticationGate(
         + "3. Add the user root, and enable authentication ('etcdctl auth enable'). "
         + "4. Remove that setting.";
 
+    private const string RemoveVariable = $"Remove {RootPassword.IgnoredVariable} from the node's environment, since it does not enable authentication.";
+    private const string MoveVariable = $"{RootPassword.IgnoredVariable} does not enable it. Put the password into a file, and give all members "
+        + "that file with --root-password-file or ETCD_ROOT_PASSWORD_FILE. To run without a login, remove the variable.";
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(10);
 
     private volatile bool _hasPassed;
 
-    private string Cause => $"Authentication is off, so any machine that reaches {UrlText.Of(TlsRules.FindUrlThatNeedsUsers(options)!)} "
-        + "can read and write all keys.";
-
     /// <summary>A store that was never written to has revision 1.</summary>
-    internal string Steps => ConfigFileAdvice.AddTo(
-        options.Follow.IsOn ? StepsOfStandby : machine.Kv.CurrentRevision > 1 ? StepsOfUsedCluster : StepsOfNewCluster, options);
+    private bool IsUsed => machine.Kv.CurrentRevision > 1;
+
+    private Uri? OpenUrl => TlsRules.FindUrlThatNeedsUsers(options);
+
+    private string Cause =>
+        $"Authentication is off, so any {(OpenUrl is { } url ? $"machine that reaches {UrlText.Of(url)}" : "client")} can read and write all keys.";
+
+    private string StepsOfPort => options.Follow.IsOn ? StepsOfStandby : IsUsed ? StepsOfUsedCluster : StepsOfNewCluster;
+
+    internal string Steps => ConfigFileAdvice.AddTo(options.Security.HasIgnoredRootPassword ? StepsOfVariable : StepsOfPort, options);
+
+    private string StepsOfVariable => !options.Follow.IsOn && !IsUsed ? MoveVariable
+        : OpenUrl is not null ? $"{RemoveVariable} {StepsOfPort}"
+        : options.Follow.IsOn ? $"{RemoveVariable} A standby gets its users from its source."
+        : $"{RemoveVariable} To require a login without locking out the clients, give them users, add root, and run 'etcdctl auth enable'.";
+
+    /// <summary>With --root-password-file, the gate passes at once, because <see cref="RootLogin"/> starts before it.</summary>
+    public static bool IsNeeded(NodeOptions options) => options.Security.HasIgnoredRootPassword || TlsRules.FindUrlThatNeedsUsers(options) is not null;
 
     /// <exception cref="IOException">A quorum has confirmed that authentication is off.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -77,7 +95,7 @@ internal sealed partial class AuthenticationGate(
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Root can turn authentication off while the node runs.</summary>
-    public IEnumerable<Finding> FindProblems() => machine.Auth.IsEnabled || !_hasPassed
+    public IEnumerable<Finding> FindProblems() => machine.Auth.IsEnabled || !_hasPassed || OpenUrl is null
         ? []
         : [new Finding(FindingLevel.Warning, FindingCodes.KeysOpen, "All keys are open to other machines", Cause, "Run: etcdctl auth enable")];
 

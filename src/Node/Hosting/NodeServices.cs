@@ -171,7 +171,7 @@ internal static partial class NodeServices
             services.AddHostedService<RootLogin>();
         }
 
-        if (TlsRules.FindUrlThatNeedsUsers(options) is not null)
+        if (AuthenticationGate.IsNeeded(options))
         {
             services.AddSingleton<AuthenticationGate>();
             services.AddHostedService(p => p.GetRequiredService<AuthenticationGate>());

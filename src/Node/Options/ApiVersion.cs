@@ -18,7 +18,7 @@ internal static class ApiVersion
     public const string Header = "WebEtcd-Version";
 
     /// <summary>The output of <c>--version</c>. Scripts search for etcd's line and read its number.</summary>
-    public static string Text => $"etcd Version: {EtcdServer}\nWebEtcd Version: {WebEtcd}";
+    public static string Text => $"etcd Version: {EtcdServer}\nWebEtcd Version: {WebEtcd}\n.NET Version: {Environment.Version}";
 
     /// <summary>The release of this program.</summary>
     public static readonly string WebEtcd =

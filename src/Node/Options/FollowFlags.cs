@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using WebEtcd.Cli;
 using static WebEtcd.Cli.FlagText;
+using static WebEtcd.Node.Options.FlagKind;
 
 namespace WebEtcd.Node.Options;
 
@@ -12,34 +13,34 @@ internal static class FollowFlags
     public static IEnumerable<Flag> All()
     {
         yield return new(
-            Section, "follow", "",
+            Section, Safety, "follow", "",
             "Client URLs of a source cluster to replicate: etcd 3.4 or later, or WebEtcd. This cluster is its standby until webetcd take-over. Give all members the same value.",
             (o, v) => o.Follow.Endpoints = v.Length == 0 ? [] : ParseUrls(v));
         yield return new(
-            Section, "follow-forward-writes", "false",
+            Section, Ordinary, "follow-forward-writes", "false",
             "This member forwards key and lease writes to the source, instead of refusing them.",
             (o, v) => o.Follow.ForwardsWrites = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section,
+            Section, Safety,
             "follow-read-only",
             "false",
             "This member only reads the source: it never fences it, and refuses takeovers.",
             (o, v) => o.Follow.IsReadOnly = ParseBoolean(v))
         { IsSwitch = true };
         yield return new(
-            Section,
+            Section, Ordinary,
             "follow-compare-interval",
             "1m",
             "Minimum interval between a leader's scheduled comparisons of both histories; 0 for none. A large source is compared less often.",
             SetCompareInterval);
-        yield return new(Section, "follow-user", "", "User with the root role at the source, as NAME:PASSWORD. Flags are visible in process lists, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
-        yield return new(Section, "follow-password-file", "", "File with the password of --follow-user.", (o, v) => o.Follow.PasswordFile = PathOrNull(v));
+        yield return new(Section, Ordinary, "follow-user", "", "User with the root role at the source, as NAME:PASSWORD. Flags are visible in process lists, so set it as ETCD_FOLLOW_USER, or give only the name here and --follow-password-file.", SetUser) { IsSecret = true };
+        yield return new(Section, Ordinary, "follow-password-file", "", "File with the password of --follow-user.", (o, v) => o.Follow.PasswordFile = PathOrNull(v));
         yield return new(
-            Section, "follow-trusted-ca-file", "",
+            Section, Safety, "follow-trusted-ca-file", "",
             "CA certificates for verifying the source, a PEM file. Default: the system's CAs.",
             (o, v) => o.Follow.TrustedCaFile = PathOrNull(v));
-        yield return new(Section, "follow-cert-file", "", "Client certificate for the source, a PEM file.", (o, v) => o.Follow.CertFile = PathOrNull(v));
-        yield return new(Section, "follow-key-file", "", "Key of --follow-cert-file, a PEM file.", (o, v) => o.Follow.KeyFile = PathOrNull(v));
+        yield return new(Section, Ordinary, "follow-cert-file", "", "Client certificate for the source, a PEM file.", (o, v) => o.Follow.CertFile = PathOrNull(v));
+        yield return new(Section, Ordinary, "follow-key-file", "", "Key of --follow-cert-file, a PEM file.", (o, v) => o.Follow.KeyFile = PathOrNull(v));
     }
 
     private static string? PathOrNull(string text) => text.Length == 0 ? null : text;

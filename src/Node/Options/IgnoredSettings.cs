@@ -6,27 +6,25 @@ namespace WebEtcd.Node.Options;
 /// <param name="Option">The option that it was probably meant for, by any of its names; null if none is likely.</param>
 /// <param name="Warning">The message if the node starts anyway.</param>
 /// <param name="Refusal">The message if it does not, with the step to take.</param>
-internal sealed record IgnoredSetting(string? Option, string Text, string Warning, string Refusal);
+internal sealed record IgnoredSetting(string? Option, string Text, string Warning, string Refusal)
+{
+    /// <summary>The option that the messages suggest. It is only a guess, so it can spare a refusal, but never causes one.</summary>
+    public string? Hinted { get; init; }
+}
 
 /// <summary>
-/// Reports ignored values. Such a value is a warning. It is an error if it would have changed an option that protects access, secrets
-/// or data, since the node would be less safe than intended.
+/// Reports ignored values. Such a value is a warning. It is an error if it would have changed a flag of the kind
+/// <see cref="FlagKind.Safety"/>, since the node would be less safe than intended.
 /// </summary>
 internal sealed class IgnoredSettings(List<string> errors, List<string> warnings)
 {
     private const string DataDir = "data-dir";
 
-    private static readonly string[] SafetyOutsideOfSections =
-    [
-        DataDir, "wal-dir", "initial-cluster", "initial-cluster-state", "initial-cluster-token",
-        "join", "follow", "dashboard", "ui-mask-prefix", "follow-read-only",
-    ];
-
     private readonly List<(Flag Flag, IgnoredSetting Setting)> _undecided = [];
 
     public void Add(IgnoredSetting setting)
     {
-        if (FindSafetyFlag(setting.Option) is { } flag)
+        if (FindFlag(setting.Option) is { Kind: FlagKind.Safety } flag)
         {
             _undecided.Add((flag, setting));
         }
@@ -40,10 +38,12 @@ internal sealed class IgnoredSettings(List<string> errors, List<string> warnings
     /// <param name="isImage">In the container image, whose own variable is only a default.</param>
     public void Decide(NodeOptions options, bool isImage)
     {
+        bool IsSet(EffectiveOption? option) => option is { Value.Length: > 0 } && !UnusedEtcdData.IsDefault(option, isImage);
+
         foreach ((Flag flag, IgnoredSetting setting) in _undecided)
         {
-            EffectiveOption? effective = options.Effective().LastOrDefault(option => option.Name == flag.Name);
-            bool isSet = effective is { Value.Length: > 0 } && !UnusedEtcdData.IsDefault(effective, isImage);
+            EffectiveOption? effective = FindEffective(options, flag);
+            bool isSet = IsSet(effective) || IsSet(FindEffective(options, FindFlag(setting.Hinted)));
             if (isSet || MeansDefault(flag, setting.Text, (flag.IsSecret ? flag.Default : effective?.Value) ?? ""))
             {
                 warnings.Add(setting.Warning);
@@ -59,10 +59,9 @@ internal sealed class IgnoredSettings(List<string> errors, List<string> warnings
         }
     }
 
-    /// <summary>Returns null unless the name belongs to a safety option. A node that ignores --allow-insecure-listen is only stricter.</summary>
-    private static Flag? FindSafetyFlag(string? name) => ServerFlags.Flags.FirstOrDefault(flag => flag.Names.Contains(name)
-        && flag.Name != "allow-insecure-listen"
-        && (flag.Section is "TLS" or "Security" or "Backups" || SafetyOutsideOfSections.Contains(flag.Name)));
+    private static Flag? FindFlag(string? name) => ServerFlags.Flags.FirstOrDefault(flag => flag.Names.Contains(name));
+
+    private static EffectiveOption? FindEffective(NodeOptions options, Flag? flag) => options.Effective().LastOrDefault(option => option.Name == flag?.Name);
 
     private static bool MeansDefault(Flag flag, string text, string defaultText) => flag switch
     {

@@ -1,5 +1,6 @@
 using WebEtcd.Shared.Foundation;
 using static WebEtcd.Cli.FlagText;
+using static WebEtcd.Node.Options.FlagKind;
 
 namespace WebEtcd.Node.Options;
 
@@ -12,14 +13,14 @@ internal static class JoinFlags
     public static IEnumerable<Flag> All()
     {
         yield return new(
-            Section,
+            Section, Safety,
             "join",
             "",
             "Peer URLs of all members, or one name for all their addresses. "
                 + "The member bootstraps, joins or resumes automatically; a quorum replaces it if it loses its data.",
             (o, v) => o.Join.Urls = v.Length == 0 ? [] : ParseUrls(v));
         yield return new(
-            Section,
+            Section, Ordinary,
             "cluster-size",
             "",
             "Number of members, for --join. If it is lowered on all members, those whose names sort last are removed.",

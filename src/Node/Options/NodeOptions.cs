@@ -258,6 +258,9 @@ internal sealed class SecurityOptions
     }
 
     public RootPassword? RootPassword { get; private set; }
+
+    /// <summary>Whether ETCD_ROOT_PASSWORD is set, so that the operator expects authentication to be on.</summary>
+    public bool HasIgnoredRootPassword { get; set; }
 }
 
 /// <summary>TLS of the client port or of the peer port.</summary>

@@ -67,6 +67,7 @@ internal static class NodeOptionsParser
         CheckFixedFlags(sources, options.Cluster, errors, warnings);
         NodeOptionsDefaults.Complete(options, setFlags, effective);
         TracingFlags.Complete(options.Tracing, env, effective, warnings);
+        options.Security.HasIgnoredRootPassword = !string.IsNullOrEmpty(env.GetValueOrDefault(RootPassword.IgnoredVariable));
         ignored.Decide(options, isImage);
         if (errors.Count == 0)
         {
@@ -315,7 +316,7 @@ internal static class FlagHelp
             }
         }
 
-        text.Append("\n  --help\n    Show this text.\n  --version\n    Show the version.\n");
+        text.Append("\n  --help\n    Show this text.\n  --version\n    Show the versions of WebEtcd and of its .NET runtime.\n");
         return text.ToString();
     }
 }

@@ -13,7 +13,7 @@ internal static class NodeOptionsRules
     /// <summary>Returns an error message for each broken rule.</summary>
     public static IEnumerable<string> Check(NodeOptions options, IReadOnlySet<string> setFlags) =>
         CheckTiming(options.Raft).Concat(CheckAddresses(options, setFlags)).Concat(JoinFlags.Check(options, setFlags))
-            .Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups)).Concat(TlsRules.Check(options))
+            .Concat(CheckExposure(options)).Concat(BackupRules.Check(options.Backups, setFlags)).Concat(TlsRules.Check(options))
             .Concat(FollowRules.Check(options)).Concat(LabelText.Check(options.Cluster.Label));
 
     private static IEnumerable<string> CheckTiming(RaftOptions raft)
@@ -93,8 +93,14 @@ internal static class NodeOptionsRules
 /// <summary>Rules about scheduled backups. Error messages do not repeat rejected URLs, since they may contain secret keys.</summary>
 internal static class BackupRules
 {
-    public static IEnumerable<string> Check(BackupOptions backups)
+    public static IEnumerable<string> Check(BackupOptions backups, IReadOnlySet<string> setFlags)
     {
+        // The other backup flags also serve a node that only reads backups.
+        if (setFlags.Contains("backup-keep") && backups is { Schedule: null, IsContinuous: false })
+        {
+            yield return "--backup-keep is given, but nothing saves backups. Add --backup-schedule or --backup-continuous, or remove it.";
+        }
+
         if (backups.Directory.Length == 0 && (backups.Schedule is not null || backups.IsContinuous))
         {
             string flag = backups.Schedule is null ? "--backup-continuous" : "--backup-schedule";

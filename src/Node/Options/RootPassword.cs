@@ -5,6 +5,9 @@ namespace WebEtcd.Node.Options;
 /// <summary>Reads and checks the file of --root-password-file. Error messages never repeat its content.</summary>
 internal sealed class RootPassword(string file)
 {
+    /// <summary>Some images of etcd enable authentication with this variable. Using it would lock out the clients of a running cluster.</summary>
+    public const string IgnoredVariable = "ETCD_ROOT_PASSWORD";
+
     /// <summary>The limit of bcrypt.</summary>
     private const int MaxBytes = 72;
 

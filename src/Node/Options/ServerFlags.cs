@@ -6,6 +6,7 @@ using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Cli.FlagText;
+using static WebEtcd.Node.Options.FlagKind;
 
 namespace WebEtcd.Node.Options;
 
@@ -30,25 +31,25 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Member()
     {
         const string Section = "Member";
-        yield return new(Section, "name", "default", "Name of this member.", (o, v) => o.Member.Name = RequireText(v));
-        yield return new(Section, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "name", "default", "Name of this member.", (o, v) => o.Member.Name = RequireText(v));
+        yield return new(Section, Ordinary, "listen-client-urls", DefaultClientUrl, "URLs to listen on for clients. unix:// and unixs:// URLs are unix sockets.", (o, v) => o.Member.ListenClientUrls = ParseListenClientUrls(v)) { EmptyIsDefault = true };
         yield return new(
-            Section, "listen-client-http-urls", "",
+            Section, Ordinary, "listen-client-http-urls", "",
             "Additional URLs to listen on for clients. Unlike in etcd, they serve HTTP and gRPC. With required client certificates and "
                 + "--enable-grpc-gateway=false, one without TLS serves only health, version and metrics while authentication is disabled.",
             (o, v) => o.Member.ListenClientHttpUrls = v.Length == 0 ? [] : ParseListenClientUrls(v));
         yield return new(
-            Section, "advertise-client-urls", DefaultClientUrl,
+            Section, Ordinary, "advertise-client-urls", DefaultClientUrl,
             "Client URLs to advertise. Required with --listen-client-urls, except in a configuration file.",
             (o, v) => o.Member.AdvertiseClientUrls = ParseClientUrls(v)) { EmptyIsDefault = true };
-        yield return new(Section, "listen-peer-urls", DefaultPeerUrl, "URLs to listen on for other members.", (o, v) => o.Member.ListenPeerUrls = ParseListenUrls(v)) { EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "listen-peer-urls", DefaultPeerUrl, "URLs to listen on for other members.", (o, v) => o.Member.ListenPeerUrls = ParseListenUrls(v)) { EmptyIsDefault = true };
         yield return new(
-            Section, "initial-advertise-peer-urls", DefaultPeerUrl,
+            Section, Ordinary, "initial-advertise-peer-urls", DefaultPeerUrl,
             "Peer URLs to advertise. A peer port on 0.0.0.0 takes them from --initial-cluster by default. "
                 + "Without --join, a later change needs etcdctl member update.",
             (o, v) => o.Member.InitialAdvertisePeerUrls = ParseUrls(v)) { EmptyIsDefault = true };
         yield return new(
-            Section, "enable-grpc-gateway", "true",
+            Section, Ordinary, "enable-grpc-gateway", "true",
             "Serve etcd's JSON gateway under /v3. gRPC, /api/v1 and the dashboard do not need it.",
             (o, v) => o.Member.ServesGateway = ParseBoolean(v)) { IsSwitch = true };
     }
@@ -57,40 +58,40 @@ internal static class ServerFlags
     {
         const string Section = "Cluster";
         yield return new(
-            Section, "cluster-name", "",
+            Section, Ordinary, "cluster-name", "",
             "Name shown in the dashboard, at sign-in and in notifications, such as production. Give all members the same value.",
             (o, v) => o.Cluster.Label = o.Cluster.Label with { Name = LabelText.ParseName(v) });
         yield return new(
-            Section, "cluster-color", ClusterLabel.DefaultColor,
+            Section, Ordinary, "cluster-color", ClusterLabel.DefaultColor,
             LabelText.ColorHelp,
             (o, v) => o.Cluster.Label = o.Cluster.Label with { Color = LabelText.ParseColor(v) })
         { EmptyIsDefault = true, Aliases = ["cluster-colour"] };
         yield return new(
-            Section, "initial-cluster", null,
+            Section, Safety, "initial-cluster", null,
             "Members at the first start, as name=peer-url,... A member with data ignores it. Default: this member alone.",
             (o, v) => o.Cluster.InitialCluster = ParseMembers(v));
         yield return new(
-            Section, "initial-cluster-state", "new",
+            Section, Safety, "initial-cluster-state", "new",
             "At the first start, new allows bootstrapping a cluster; existing only joins.",
             (o, v) => o.Cluster.JoinExisting = ParseChoice(v, "new", "existing") == "existing");
         yield return new(
-            Section, "initial-cluster-token", "etcd-cluster",
+            Section, Safety, "initial-cluster-token", "etcd-cluster",
             "Clusters with the same peer URLs need different tokens.",
             (o, v) => o.Cluster.InitialClusterToken = v);
         yield return new(
-            Section, "strict-reconfig-check", "true",
+            Section, Ordinary, "strict-reconfig-check", "true",
             "Reject membership changes that would cause quorum loss, except adding a second voter.",
             (o, v) => o.Cluster.StrictReconfigCheck = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "force-new-cluster", "false",
+            Section, Ordinary, "force-new-cluster", "false",
             "Start a one-member cluster from this member's data. Writes that it lacks are lost.",
             (o, v) => o.Cluster.ForceNewCluster = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "max-learners", "1",
+            Section, Ordinary, "max-learners", "1",
             "Maximum number of learners. Give all members the same value.",
             (o, v) => o.Cluster.MaxLearners = ParseCount(v, 1)) { Aliases = ["experimental-max-learners"] };
         yield return new(
-            Section, "feature-gates", "",
+            Section, Ordinary, "feature-gates", "",
             "etcd's feature gates, as name=true,... Gates cannot be changed; a different value logs a warning.",
             (_, v) => FeatureGates.FindWarnings(v)) { Warnings = FeatureGates.FindWarnings };
     }
@@ -98,25 +99,25 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Raft()
     {
         const string Section = "Consensus";
-        yield return new(Section, "heartbeat-interval", "100", "Time between heartbeats, in milliseconds.", (o, v) => o.Raft.HeartbeatIntervalMs = ParseCount(v, 1, MaxIntervalMs));
+        yield return new(Section, Ordinary, "heartbeat-interval", "100", "Time between heartbeats, in milliseconds.", (o, v) => o.Raft.HeartbeatIntervalMs = ParseCount(v, 1, MaxIntervalMs));
         yield return new(
-            Section, "election-timeout", "1000",
+            Section, Ordinary, "election-timeout", "1000",
             "A voter starts an election after one to two times this many milliseconds without a leader; at least five heartbeat intervals. With --pre-vote, sooner if the leader's address refuses connections.",
             (o, v) => o.Raft.ElectionTimeoutMs = ParseCount(v, 1, MaxIntervalMs));
         yield return new(
-            Section, "pre-vote", "true",
+            Section, Ordinary, "pre-vote", "true",
             "Poll the voters before an election, so that a rejoining member does not disrupt the leader.",
             (o, v) => o.Raft.PreVote = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "initial-election-tick-advance", "true",
+            Section, Ordinary, "initial-election-tick-advance", "true",
             "The only member of a cluster becomes leader at once after a start.",
             (o, v) => o.Raft.InitialElectionTickAdvance = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "slow-disk-handover", "true",
+            Section, Ordinary, "slow-disk-handover", "true",
             "A leader with a slow disk, or far from the others, may transfer leadership to a much faster voter.",
             (o, v) => o.Raft.SlowDiskHandover = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "auto-leader-moves", "true",
+            Section, Ordinary, "auto-leader-moves", "true",
             "A leader may resign if it commits late, and hand over for a slow disk or for distance. "
                 + "It does not affect handovers before a stop or a removal.",
             (o, v) => o.Raft.AutoLeaderMoves = ParseBoolean(v)) { IsSwitch = true };
@@ -125,33 +126,33 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Storage()
     {
         const string Section = "Storage";
-        yield return new(Section, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
+        yield return new(Section, Safety, "data-dir", null, "Data directory. Default: <name>.webetcd.", (o, v) => o.Storage.DataDir = RequireText(v)) { EmptyIsDefault = true };
         yield return new(
-            Section, "wal-dir", "",
+            Section, Safety, "wal-dir", "",
             "Directory of the write-ahead log (WAL). Default: its current location, initially in the data directory.",
             (o, v) => o.Storage.WalDir = v.Length == 0 ? null : v);
         yield return new(
-            Section,
+            Section, Ordinary,
             "verify-every",
             "24h",
             "Interval between disk scrubs, which detect corruption early. 0 disables scheduled scrubs; unscheduled ones still run.",
             (o, v) => o.Storage.VerifyInterval = ParseDuration(v) is { Ticks: >= 0 } time ? time : throw new FlagFormatException("must not be negative"))
         { IsDuration = true };
         yield return new(
-            Section,
+            Section, Ordinary,
             "snapshot-count",
             "100000",
             "Take a snapshot after this many log entries, or earlier.",
             (o, v) => o.Storage.SnapshotCount = ParseNumber(v, 1));
         yield return new(
-            Section, "snapshot-catchup-entries", $"{StorageOptions.DefaultCatchUpEntries}",
+            Section, Ordinary, "snapshot-catchup-entries", $"{StorageOptions.DefaultCatchUpEntries}",
             "Log entries to keep after a snapshot for slow followers, if space allows. 0 means the default.",
             (o, v) => o.Storage.SnapshotCatchUpEntries = ParseNumber(v, 0) is > 0 and var count ? count : StorageOptions.DefaultCatchUpEntries)
         { Aliases = ["experimental-snapshot-catchup-entries"] };
-        yield return new(Section, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
-        yield return new(Section, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "quota-backend-bytes", "0", "Size of the store that raises the NOSPACE alarm, in bytes; 0 for 2 GiB, negative for no limit.", (o, v) => o.Storage.QuotaBackendBytes = ParseNumber(v) is var n && n == 0 ? StorageOptions.DefaultQuotaBytes : n);
+        yield return new(Section, Safety, "auto-compaction-mode", "periodic", "periodic to compact by age, revision to keep a number of revisions.", (o, v) => o.Compaction.Mode = ParseChoice(v, "periodic", "revision") == "revision" ? CompactionMode.Revision : CompactionMode.Periodic) { EmptyIsDefault = true };
         yield return new(
-            Section,
+            Section, Safety,
             "auto-compaction-retention",
             null,
             "History to keep, except on a standby: a duration (a number alone is hours) or revisions; 0 for no automatic compaction. "
@@ -163,33 +164,33 @@ internal static class ServerFlags
     {
         const string Section = "Limits";
         yield return new(
-            Section, "max-txn-ops", "128",
+            Section, Ordinary, "max-txn-ops", "128",
             "Maximum comparisons per transaction, and operations per branch. Nested transactions get fewer.",
             (o, v) => o.Limits.MaxTxnOps = ParseCount(v, 1));
         yield return new(
-            Section, "max-request-bytes", "1572864",
+            Section, Ordinary, "max-request-bytes", "1572864",
             "Maximum size of a write request, in bytes.",
             (o, v) => o.Limits.MaxRequestBytes = ParseNumber(v, 1, MaxRequestBytes)) { LoweredTo = MaxRequestBytes };
         yield return new(
-            Section,
+            Section, Ordinary,
             "memory-limit",
             "0",
             "Memory that the node may use, such as 512MiB or 2G; at least 256MiB. "
                 + "0 for the container's limit, or else the machine's memory.",
             (o, v) => o.Limits.MemoryLimitBytes = MemoryLimitText.Parse(v)) { EmptyIsDefault = true };
         yield return new(
-            Section,
+            Section, Ordinary,
             "max-concurrent-streams",
             "4294967295",
             "Maximum open gRPC streams per connection. At most 16384 are served.",
             (o, v) => o.Limits.MaxConcurrentStreams = (int)Math.Min(ParseNumber(v, 1, uint.MaxValue), int.MaxValue));
         yield return new(
-            Section, "grpc-keepalive-interval", "1m",
+            Section, Ordinary, "grpc-keepalive-interval", "1m",
             "Idle time after which the server pings an HTTP/2 client; 0 for no pings.",
             (o, v) => o.Limits.KeepAliveInterval = ParsePingTime(v)) { IsDuration = true };
-        yield return new(Section, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };
+        yield return new(Section, Ordinary, "grpc-keepalive-timeout", "20s", "Time a client has to answer a ping before its connection is closed; 0 for no limit.", (o, v) => o.Limits.KeepAliveTimeout = ParsePingTime(v)) { IsDuration = true };
         yield return new(
-            Section, "watch-progress-notify-interval", "10m",
+            Section, Ordinary, "watch-progress-notify-interval", "10m",
             "Interval between progress notifications for idle watchers that request them.",
             (o, v) => o.Watch.ProgressNotifyInterval = ParseDuration(v)) { IsDuration = true, Aliases = ["experimental-watch-progress-notify-interval"] };
     }
@@ -205,46 +206,46 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Logging()
     {
         const string Section = "Logging";
-        yield return new(Section, "log-level", "info", "debug, info, warn, error, panic or fatal.", (o, v) => o.Log.Level = ParseLevel(v)) { EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "log-level", "info", "debug, info, warn, error, panic or fatal.", (o, v) => o.Log.Level = ParseLevel(v)) { EmptyIsDefault = true };
         yield return new(
-            Section, "log-format", "json",
+            Section, Ordinary, "log-format", "json",
             "json or console. If unset, a terminal and the systemd journal get short lines.",
             (o, v) => o.Log.Json = ParseChoice(v, "json", "console") == "json") { EmptyIsDefault = true };
-        yield return new(Section, "log-outputs", "default", "stdout, stderr, or files to append to. default is stderr.", (o, v) => o.Log.Outputs = ParseList(v) is { Count: > 0 } outputs ? outputs : ["default"]) { Aliases = ["log-output"], EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "log-outputs", "default", "stdout, stderr, or files to append to. default is stderr.", (o, v) => o.Log.Outputs = ParseList(v) is { Count: > 0 } outputs ? outputs : ["default"]) { Aliases = ["log-output"], EmptyIsDefault = true };
     }
 
     private static IEnumerable<Flag> Security()
     {
         const string Section = "Security";
         yield return new(
-            Section, "origin-addresses", "true",
+            Section, Safety, "origin-addresses", "true",
             "Store client addresses with the changes that this member receives.",
             (o, v) => o.Security.KeepsOriginAddresses = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "cors", "",
+            Section, Safety, "cors", "",
             "Origins of other web pages that may call the REST APIs; * for all. They cannot use Basic authentication.",
             (o, v) => o.Security.CorsOrigins = ParseList(v));
         yield return new(
-            Section,
+            Section, Safety,
             "host-whitelist",
             "",
             "Allowed hosts in HTTP requests without TLS, besides the name localhost; * for all. gRPC is not checked.",
             (o, v) => o.Security.HostWhitelist = ParseList(v));
         yield return new(
-            Section,
+            Section, Safety,
             "root-password-file",
             "",
             "File with a password for root. At startup with a quorum, enables authentication with it if disabled, "
                 + "even after auth disable. Cannot be used with --follow.",
             (o, v) => o.Security.RootPasswordFile = v.Length == 0 ? null : v);
-        yield return new(Section, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
-        yield return new(Section, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
+        yield return new(Section, Safety, "auth-token", "simple", "Type of authentication tokens: simple, or jwt,sign-method=...,pub-key=...,priv-key=...,ttl=...", (o, v) => o.Security.AuthToken = TokenOptions.Parse(v));
+        yield return new(Section, Safety, "auth-token-ttl", "300", "Seconds after which an unused simple token expires.", (o, v) => o.Security.AuthTokenTtlSeconds = ParseCount(v, 1));
         yield return new(
-            Section, "bcrypt-cost", "10",
+            Section, Safety, "bcrypt-cost", "10",
             "Cost of hashing a new password, 4 to 31. Each step doubles the time.",
             (o, v) => o.Security.BcryptCost = ParseCount(v, SecurityOptions.MinBcryptCost, SecurityOptions.MaxBcryptCost));
         yield return new(
-            Section, "allow-insecure-listen", "false",
+            Section, Ordinary, "allow-insecure-listen", "false",
             "On non-loopback addresses, allow client and peer URLs without TLS, a peer port that requires no certificates, "
                 + "and a client port that requires neither a login nor certificates.",
             (o, v) => o.Security.AllowInsecureListen = ParseBoolean(v)) { IsSwitch = true };
@@ -253,21 +254,21 @@ internal static class ServerFlags
     private static IEnumerable<Flag> Monitoring()
     {
         const string Section = "Monitoring";
-        yield return new(Section, "metrics", "basic", "basic, or extensive to include gRPC latency histograms.", (o, v) => o.Metrics.IsExtensive = ParseChoice(v, "basic", "extensive") == "extensive") { EmptyIsDefault = true };
-        yield return new(Section, "experimental-warning-apply-duration", "100ms", "Requests that take longer to apply count as slow in /metrics.", (o, v) => o.Metrics.SlowApply = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-apply-duration"] };
+        yield return new(Section, Ordinary, "metrics", "basic", "basic, or extensive to include gRPC latency histograms.", (o, v) => o.Metrics.IsExtensive = ParseChoice(v, "basic", "extensive") == "extensive") { EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "experimental-warning-apply-duration", "100ms", "Requests that take longer to apply count as slow in /metrics.", (o, v) => o.Metrics.SlowApply = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-apply-duration"] };
         yield return new(
-            Section,
+            Section, Ordinary,
             "experimental-warning-unary-request-duration",
             "300ms",
             "Log unary gRPC requests that take longer, at most 10 in 10 s; 0 to log none.",
             (o, v) => o.Limits.SlowCall = ParseDuration(v)) { IsDuration = true, Aliases = ["warning-unary-request-duration"] };
         yield return new(
-            Section, "notify-url", "",
+            Section, Safety, "notify-url", "",
             "Webhook that gets a message when a persistent problem needs attention, and when it is resolved.",
             (o, v) => o.Notifications.Url = v.Length == 0 ? null : ParseWebUrl(v)) { IsSecret = true };
-        yield return new(Section, "notify-format", "auto", "Format of these messages: json, slack, teams, discord, google-chat or alertmanager. auto chooses by the URL.", (o, v) => o.Notifications.Format = v == "auto" ? null : MessageFormats.ByName[ParseChoice(v, ["auto", .. MessageFormats.ByName.Keys])]) { EmptyIsDefault = true };
+        yield return new(Section, Ordinary, "notify-format", "auto", "Format of these messages: json, slack, teams, discord, google-chat or alertmanager. auto chooses by the URL.", (o, v) => o.Notifications.Format = v == "auto" ? null : MessageFormats.ByName[ParseChoice(v, ["auto", .. MessageFormats.ByName.Keys])]) { EmptyIsDefault = true };
         yield return new(
-            Section,
+            Section, Ordinary,
             "listen-metrics-urls",
             "",
             "Additional URLs, only for /metrics, /health, /livez and /readyz. With https, the client port's TLS flags apply.",
@@ -278,15 +279,15 @@ internal static class ServerFlags
     {
         const string Section = "Dashboard";
         yield return new(
-            Section, "dashboard", "true",
+            Section, Safety, "dashboard", "true",
             "Serve the dashboard: true (or on), false (or off), or read-only. The value needs =, as in --ui=off.",
             SetDashboard) { IsSwitch = true, Aliases = ["ui"] };
         yield return new(
-            Section, "history-size", "64",
+            Section, Ordinary, "history-size", "64",
             "Maximum disk space for the dashboard's archive of metrics, events and log lines, in MiB; 0 to record none.",
             (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
         yield return new(
-            Section, "ui-mask-prefix", "",
+            Section, Safety, "ui-mask-prefix", "",
             "This member's dashboard neither shows nor writes values of keys with these prefixes. It can delete them.",
             (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
     }
@@ -356,15 +357,15 @@ internal static class AuditFlags
     public static IEnumerable<Flag> All()
     {
         yield return new(
-            Section, "audit-log", "",
+            Section, Safety, "audit-log", "",
             "File that gets a JSON line for each change, login, and denied or administrative request to this member; - for standard output. Default: no audit log.",
             (o, v) => o.Audit.Path = v switch { "" => null, "/dev/stdout" => AuditOptions.StandardOutput, _ => v }) { Aliases = ["audit-log-path"] };
-        yield return new(Section, "audit-log-reads", "false", "Include reads and watches in the audit log.", (o, v) => o.Audit.WithReads = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, Safety, "audit-log-reads", "false", "Include reads and watches in the audit log.", (o, v) => o.Audit.WithReads = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "audit-log-max-size", "100",
+            Section, Safety, "audit-log-max-size", "100",
             "Size at which the audit file is rotated, in MiB; 0 to leave rotation to another program.",
             (o, v) => o.Audit.MaxSizeMebibytes = ParseCount(v, 0, MaxFileMebibytes)) { Aliases = ["audit-log-maxsize"] };
-        yield return new(Section, "audit-log-max-files", "10", "Number of rotated audit log files to keep; 0 for all.", (o, v) => o.Audit.MaxFiles = ParseCount(v, 0)) { Aliases = ["audit-log-maxbackup"] };
+        yield return new(Section, Safety, "audit-log-max-files", "10", "Number of rotated audit log files to keep; 0 for all.", (o, v) => o.Audit.MaxFiles = ParseCount(v, 0)) { Aliases = ["audit-log-maxbackup"] };
     }
 }
 
@@ -373,18 +374,18 @@ internal static class BackupFlags
     public static IEnumerable<Flag> All()
     {
         const string Section = "Backups";
-        yield return new(Section, "backup-schedule", "", "When this member takes full backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
+        yield return new(Section, Safety, "backup-schedule", "", "When this member takes full backups: an interval like 6h, or a time of day in UTC like 03:00. Default: never.", (o, v) => o.Backups.Schedule = BackupPace.Parse(v));
         const string Continuous = "Also save changes every few seconds, for point-in-time recovery. Without a schedule, full backups are daily.";
-        yield return new(Section, "backup-continuous", "false", Continuous, (o, v) => o.Backups.IsContinuous = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, Safety, "backup-continuous", "false", Continuous, (o, v) => o.Backups.IsContinuous = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, "backup-dir", "",
+            Section, Safety, "backup-dir", "",
             "Backup location: a directory, preferably on another disk, or s3://bucket/folder.",
             (o, v) => o.Backups.Directory = v);
-        yield return new(Section, "backup-keep", "7", "Number of this member's scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
-        yield return new(Section, "backup-key-file", "", "File with the secret that encrypts scheduled backups, at least 32 characters. Default: no encryption.", (o, v) => o.Backups.KeyFile = v.Length == 0 ? null : v);
-        yield return new(Section, "backup-s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.Backups.S3Endpoint = v.Length == 0 ? null : v);
+        yield return new(Section, Safety, "backup-keep", "7", "Number of this member's scheduled backups to keep.", (o, v) => o.Backups.KeepCount = ParseCount(v, 1));
+        yield return new(Section, Safety, "backup-key-file", "", "File with the secret that encrypts scheduled backups, at least 32 characters. Default: no encryption.", (o, v) => o.Backups.KeyFile = v.Length == 0 ? null : v);
+        yield return new(Section, Safety, "backup-s3-endpoint", "", "URL of an S3-compatible store, such as MinIO. Default: Amazon S3.", (o, v) => o.Backups.S3Endpoint = v.Length == 0 ? null : v);
         yield return new(
-            Section, "backup-s3-region", "",
+            Section, Safety, "backup-s3-region", "",
             "Region of the S3 bucket. Default: AWS_REGION, AWS_DEFAULT_REGION or the AWS profile's.",
             (o, v) => o.Backups.S3Region = v.Length == 0 ? null : v);
     }
@@ -401,8 +402,8 @@ internal static class ProxyFlags
 
     public static IEnumerable<Flag> All()
     {
-        yield return new(Section, "trusted-proxies", "127.0.0.0/8,::1", "Addresses or networks of trusted proxies. The X-Forwarded-For, -Proto, -Host and -Prefix headers of others are ignored.", (o, v) => o.Proxy.Trusted = [.. ParseList(v).Select(ParseNetwork)]);
-        yield return new(Section, "ui-base-path", "", "Path under which a proxy serves the dashboard, such as /etcd.", (o, v) => o.Proxy.BasePath = ParseBasePath(v));
+        yield return new(Section, Ordinary, "trusted-proxies", "127.0.0.0/8,::1", "Addresses or networks of trusted proxies. The X-Forwarded-For, -Proto, -Host and -Prefix headers of others are ignored.", (o, v) => o.Proxy.Trusted = [.. ParseList(v).Select(ParseNetwork)]);
+        yield return new(Section, Ordinary, "ui-base-path", "", "Path under which a proxy serves the dashboard, such as /etcd.", (o, v) => o.Proxy.BasePath = ParseBasePath(v));
     }
 
     private static IPNetwork ParseNetwork(string text)
@@ -448,16 +449,16 @@ internal static class TlsFlags
         string crl = prefix.Length == 0 ? "client-crl-file" : "peer-crl-file";
         string certAuthHelp = $"TLS connections to the {port} port need a certificate (mTLS). "
             + $"The CAs must come from --{prefix}trusted-ca-file or --tls-secret-file.";
-        yield return new(Section, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
-        yield return new(Section, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
+        yield return new(Section, Safety, prefix + "cert-file", "", $"Certificate of the {port} port, a PEM file. It may include intermediate certificates.", (o, v) => tls(o).CertFile = PathOrNull(v));
+        yield return new(Section, Safety, prefix + "key-file", "", $"Key of --{prefix}cert-file, a PEM file.", (o, v) => tls(o).KeyFile = PathOrNull(v));
         yield return new(
-            Section, prefix + "trusted-ca-file", "",
+            Section, Safety, prefix + "trusted-ca-file", "",
             $"TLS connections to the {port} port need a certificate signed by a CA in this PEM file.",
             (o, v) => tls(o).TrustedCaFile = PathOrNull(v));
-        yield return new(Section, prefix + "client-cert-auth", "false", certAuthHelp, (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
-        yield return new(Section, prefix + "auto-tls", "false", $"Generate a certificate for the {port} port at each start if none is given.", (o, v) => tls(o).Auto = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, Safety, prefix + "client-cert-auth", "false", certAuthHelp, (o, v) => tls(o).ClientCertAuth = ParseBoolean(v)) { IsSwitch = true };
+        yield return new(Section, Safety, prefix + "auto-tls", "false", $"Generate a certificate for the {port} port at each start if none is given.", (o, v) => tls(o).Auto = ParseBoolean(v)) { IsSwitch = true };
         yield return new(
-            Section, crl, "",
+            Section, Safety, crl, "",
             $"Revocation list for certificates that the {port} port verifies, PEM or DER.",
             (o, v) => tls(o).CrlFile = PathOrNull(v));
     }
@@ -465,41 +466,41 @@ internal static class TlsFlags
     private static IEnumerable<Flag> ClientOnly()
     {
         yield return new(
-            Section,
+            Section, Safety,
             "client-cert-allowed-cn",
             "",
             "Where client certificates are required, accept only those with these common names. In etcd's file, this is allowed-cn.",
             (o, v) => o.ClientTls.AllowedCommonNames = ParseList(v));
         yield return new(
-            Section,
+            Section, Safety,
             "client-cert-allowed-hostname",
             "",
             "Where client certificates are required, accept only those for these host names.",
             (o, v) => o.ClientTls.AllowedHostnames = ParseList(v));
         yield return new(
-            Section, "client-cert-file", "",
+            Section, Safety, "client-cert-file", "",
             "Certificate of etcd's JSON gateway. Unused here, but with TLS it must be valid.",
             (o, v) => o.ClientTls.ClientCertFile = PathOrNull(v));
-        yield return new(Section, "client-key-file", "", "Key of --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
+        yield return new(Section, Safety, "client-key-file", "", "Key of --client-cert-file.", (o, v) => o.ClientTls.ClientKeyFile = PathOrNull(v));
     }
 
     private static IEnumerable<Flag> PeerOnly()
     {
         yield return new(
-            Section,
+            Section, Safety,
             "peer-cert-allowed-cn",
             "",
             "Where peer certificates are required, accept connections only from these common names.",
             (o, v) => o.PeerTls.AllowedCommonNames = ParseList(v));
         yield return new(
-            Section,
+            Section, Safety,
             "peer-cert-allowed-hostname",
             "",
             "Where peer certificates are required, incoming ones must be for one of these host names.",
             (o, v) => o.PeerTls.AllowedHostnames = ParseList(v));
-        yield return new(Section, "peer-client-cert-file", "", "Certificate for connections to other members. Default: --peer-cert-file.", (o, v) => o.PeerTls.ClientCertFile = PathOrNull(v));
-        yield return new(Section, "peer-client-key-file", "", "Key of --peer-client-cert-file.", (o, v) => o.PeerTls.ClientKeyFile = PathOrNull(v));
-        yield return new(Section, "experimental-peer-skip-client-san-verification", "false", "Do not compare the address of a connecting member with the names in its certificate.", (o, v) => o.PeerTls.SkipsClientSan = ParseBoolean(v))
+        yield return new(Section, Safety, "peer-client-cert-file", "", "Certificate for connections to other members. Default: --peer-cert-file.", (o, v) => o.PeerTls.ClientCertFile = PathOrNull(v));
+        yield return new(Section, Safety, "peer-client-key-file", "", "Key of --peer-client-cert-file.", (o, v) => o.PeerTls.ClientKeyFile = PathOrNull(v));
+        yield return new(Section, Safety, "experimental-peer-skip-client-san-verification", "false", "Do not compare the address of a connecting member with the names in its certificate.", (o, v) => o.PeerTls.SkipsClientSan = ParseBoolean(v))
         {
             IsSwitch = true, Aliases = ["peer-skip-client-san-verification"],
         };
@@ -507,17 +508,17 @@ internal static class TlsFlags
 
     private static IEnumerable<Flag> BothPorts()
     {
-        yield return new(Section, "self-signed-cert-validity", "1", "Validity of certificates that the node generates, in years.", (o, v) => o.ClientTls.SelfSignedYears = o.PeerTls.SelfSignedYears = ParseCount(v, 1, 100));
+        yield return new(Section, Safety, "self-signed-cert-validity", "1", "Validity of certificates that the node generates, in years.", (o, v) => o.ClientTls.SelfSignedYears = o.PeerTls.SelfSignedYears = ParseCount(v, 1, 100));
         yield return new(
-            Section, "tls-min-version", "TLS1.2",
+            Section, Safety, "tls-min-version", "TLS1.2",
             "Minimum TLS version of both ports: TLS1.2 or TLS1.3.",
             (o, v) => RestrictVersions(o, v == "TLS1.3" ? SslProtocols.Tls13 : ParseVersion(v) | SslProtocols.Tls13)) { EmptyIsDefault = true };
         yield return new(
-            Section, "tls-max-version", "",
+            Section, Safety, "tls-max-version", "",
             "Maximum TLS version of both ports: TLS1.2 or TLS1.3. Default: the newest.",
             (o, v) => RestrictVersions(o, v == "TLS1.2" ? SslProtocols.Tls12 : v.Length == 0 ? AllVersions : ParseVersion(v) | SslProtocols.Tls12));
         yield return new(
-            Section, "cipher-suites", "",
+            Section, Safety, "cipher-suites", "",
             "Cipher suites of both ports for TLS 1.2, with Go's names; Linux only. Default: those of OpenSSL's configuration, else of .NET.",
             (o, v) => o.ClientTls.CipherSuites = o.PeerTls.CipherSuites = [.. ParseList(v).Select(ParseSuite)]);
     }
@@ -540,24 +541,4 @@ internal static class TlsFlags
         string full = SuitesWithoutHash.Contains(name, StringComparer.Ordinal) ? name + "_SHA256" : name;
         return Enum.TryParse(full, out TlsCipherSuite suite) && !char.IsAsciiDigit(full[0]) ? suite : throw new FlagFormatException($"names {name}, which is no cipher suite");
     }
-}
-
-/// <summary>A flag of the server.</summary>
-/// <param name="Section">Heading in the help text.</param>
-internal sealed record Flag(string Section, string Name, string? Default, string Help, Action<NodeOptions, string> Set) : Flag<NodeOptions>(Name, Default, Help, Set)
-{
-    /// <summary>Whether a number without a unit in a configuration file means nanoseconds.</summary>
-    public bool IsDuration { get; init; }
-
-    /// <summary>Whether an empty value means the default, as in etcd.</summary>
-    public bool EmptyIsDefault { get; init; }
-
-    /// <summary>A larger number is lowered to this one with a warning, because etcd accepts it.</summary>
-    public long? LoweredTo { get; init; }
-
-    /// <summary>Returns warnings about an accepted value.</summary>
-    public Func<string, IEnumerable<string>>? Warnings { get; init; }
-
-    /// <summary>Returns the environment variable that has the same effect as a flag. The names are etcd's.</summary>
-    public static string EnvironmentName(string flag) => "ETCD_" + flag.ToUpperInvariant().Replace('-', '_');
 }

@@ -3,6 +3,7 @@ using WebEtcd.Cli;
 using WebEtcd.Shared.Secrets;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Cli.FlagText;
+using static WebEtcd.Node.Options.FlagKind;
 
 namespace WebEtcd.Node.Options;
 
@@ -24,20 +25,20 @@ internal static class TlsSecretFlags
     public static IEnumerable<Flag> All()
     {
         yield return new(
-            Section,
+            Section, Safety,
             "tls-secret-file",
             "",
             "The secret.pem from 'webetcd tls init'. The node issues and renews its certificates for both ports, and accepts only members "
                 + "with the same file. URLs are then https by default, and default listen URLs follow the advertised URLs.",
             (o, v) => o.ClientTls.SecretFile = o.PeerTls.SecretFile = v.Length == 0 ? null : v);
         yield return new(
-            Section,
+            Section, Safety,
             "tls-extra-names",
             "",
             "Host names and addresses for issued certificates besides those of the URLs, such as that of a load balancer.",
             (o, v) => o.ClientTls.ExtraNames = o.PeerTls.ExtraNames = [.. ParseList(v).Select(ParseHost)]);
         yield return new(
-            Section,
+            Section, Safety,
             "tls-certificate-lifetime",
             "48h",
             "Validity of issued certificates. The node renews them halfway through.",

@@ -61,7 +61,7 @@ internal static class TracingFlags
     }
 
     private static Flag Create(string name, string help, Action<NodeOptions, string> set) =>
-        new("Distributed tracing", name, "", help, set) { Aliases = ["experimental-" + name] };
+        new("Distributed tracing", FlagKind.Ordinary, name, "", help, set) { Aliases = ["experimental-" + name] };
 
     private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 }

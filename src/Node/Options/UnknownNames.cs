@@ -14,14 +14,15 @@ internal sealed partial class UnknownNames(List<string> errors, IgnoredSettings 
         // A document has only names that are meant for the node, so a vague likeness counts there.
         string? nearest = FindIntended(name) ?? FlagSpelling.FindNearest(name, KnownOptions.AllowsNoValue.Keys);
         string problem = $"{value.Place} is no known option";
-        string hint = HintOf(nearest);
+        string? hinted = FindHint(name, nearest);
+        string hint = HintOf(hinted);
         if (DocumentOptions.IsSection(value.Section))
         {
             errors.Add(problem + hint);
         }
         else
         {
-            ignored.Add(new(nearest, value.Text ?? "{...}", $"{problem} and has no effect{hint}", problem + hint));
+            ignored.Add(new(nearest, value.Text ?? "{...}", $"{problem} and has no effect{hint}", problem + hint) { Hinted = hinted });
         }
     }
 
@@ -53,8 +54,11 @@ internal sealed partial class UnknownNames(List<string> errors, IgnoredSettings 
         }
     }
 
-    private static string? FindIntended(string name) =>
-        FlagSpelling.FindMistyped(name.ToLowerInvariant().Replace('_', '-'), KnownOptions.AllowsNoValue.Keys);
+    private static string AsFlag(string name) => name.ToLowerInvariant().Replace('_', '-');
+
+    private static string? FindIntended(string name) => FlagSpelling.FindMistyped(AsFlag(name), KnownOptions.AllowsNoValue.Keys);
+
+    private static string? FindHint(string name, string? nearest) => FlagSpelling.ChooseHint(AsFlag(name), nearest, KnownOptions.AllowsNoValue.Keys);
 
     private static string HintOf(string? name) => name is null ? "." : $"; did you mean {name}?";
 
@@ -64,16 +68,12 @@ internal sealed partial class UnknownNames(List<string> errors, IgnoredSettings 
 
     private void ReportVariable(string name, string text, string? file)
     {
-        // Old releases of etcd have ETCD_PEER_CA_FILE, which differs from the variable of a revocation list in two letters.
         string? intended = FindIntended(name[EnvironmentPrefix.Length..]);
-        if (name.EndsWith("_CA_FILE", StringComparison.Ordinal) && intended?.EndsWith("-crl-file", StringComparison.Ordinal) == true)
-        {
-            intended = null;
-        }
-
+        string? hinted = FindHint(name[EnvironmentPrefix.Length..], intended);
         string problem = $"{name} is no known variable";
-        string hint = HintOf(intended is null ? null : Flag.EnvironmentName(intended));
-        string step = file is null ? "Correct its name, or remove it." : $"Set {intended} in {file}, or remove the variable.";
-        ignored.Add(new(text.Length == 0 ? null : intended, text, $"{problem} and has no effect{hint}", $"{problem}{hint} {step}"));
+        string hint = HintOf(hinted is null ? null : Flag.EnvironmentName(hinted));
+        string step = file is null ? "Correct its name, or remove it." : $"Set {hinted} in {file}, or remove the variable.";
+        string? option = text.Length == 0 ? null : intended;
+        ignored.Add(new(option, text, $"{problem} and has no effect{hint}", $"{problem}{hint} {step}") { Hinted = hinted });
     }
 }

@@ -321,6 +321,10 @@ public sealed class NodeOptionsParserTests
     public void The_version_can_be_asked_for() => Assert.True(NodeOptionsParser.Parse(["--version"], NoEnvironment) is { ShowVersion: true, Options: null });
 
     [Fact]
+    public void The_version_has_a_line_for_the_runtime() =>
+        Assert.Equal([$"WebEtcd Version: {ApiVersion.WebEtcd}", $".NET Version: {Environment.Version}"], ApiVersion.Text.Split('\n').Skip(1));
+
+    [Fact]
     public void Every_flag_of_etcd_is_known()
     {
         string[] unknown = EtcdFlags.Names.Except(ServerFlags.Flags.SelectMany(flag => flag.Names)).Except(FixedFlags.Flags.Select(flag => flag.Name)).Except(["config-file"]).ToArray();

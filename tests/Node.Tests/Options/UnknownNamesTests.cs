@@ -1,4 +1,5 @@
 using WebEtcd.Node.Options;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Options;
 
@@ -22,6 +23,10 @@ public sealed class UnknownNamesTests
     [InlineData("client-cert-atuh", "client-cert-auth")]
     [InlineData("peer-crl-fil", "peer-crl-file")]
     [InlineData("ui-mask-prefx", "ui-mask-prefix")]
+    [InlineData("auto-compaction-retenton", "auto-compaction-retention")]
+    [InlineData("audit-lgo", "audit-log")]
+    [InlineData("follow-trustd-ca-file", "follow-trusted-ca-file")]
+    [InlineData("backup-key", "backup-key-file")]
     public void A_typo_of_a_safety_option_is_refused_in_every_source(string typo, string flag)
     {
         Dictionary<string, string?> values = new() { [typo] = "x" };
@@ -41,6 +46,12 @@ public sealed class UnknownNamesTests
     [InlineData("--join=http://a:2380", "", "name: a", "remove --join")]
     [InlineData("", "ETCD_FOLOW=http://a:2379", null, "did you mean ETCD_FOLLOW?")]
     [InlineData("--ui=off", "", "name: a", "Add 'ui: off' to f")]
+    [InlineData("--auto-compaction-retention=0", "", "name: a", "remove --auto-compaction-retention")]
+    [InlineData("--audit-log=a.log", "", "name: a", "remove --audit-log")]
+    [InlineData("--notify-url=https://chat/hidden", "", "name: a", "remove --notify-url")]
+    [InlineData("--backup-key=k", "", null, "did you mean --backup-key-file?")]
+    [InlineData("--peer-ca-file=ca", "", null, "is not a known flag; --help")]
+    [InlineData("", "", "peer-transport-security: {ca-file: ca}", "is no known option.")]
     [InlineData("--client-cert-auth", "", "name: a", "Add 'client-cert-auth: true' to f")]
     [InlineData("--auth-token=jwt,priv-key=hidden", "", "name: a", "Add 'auth-token: VALUE' to f")]
     [InlineData("--tls-certificate-lifetime=1h", "", "name: a", "remove --tls-certificate-lifetime")]
@@ -68,6 +79,10 @@ public sealed class UnknownNamesTests
     [InlineData("--tls-certificate-lifetime=48h0m0s", "", "name: a")]
     [InlineData("--allow-insecure-listen", "", "name: a")]
     [InlineData("--log-level=debug", "", "name: a")]
+    [InlineData("--auto-compaction-mode=periodic", "", "name: a")]
+    [InlineData("--auto-compaction-retention=0", "", "auto-compaction-retention: 8")]
+    [InlineData("", "", "peer-ca-file: ca.pem")]
+    [InlineData("--backup-dir=b --backup-schedule=1h --backup-keep=3", "ETCD_BACKUP_KEY=k", null)]
     [InlineData("", "ETCD_CLIENT_CERT_AUTH=False", "name: a")]
     [InlineData("", "ETCD_INITIAL_CLUSTER_STATE=new", "name: a")]
     [InlineData("", "ETCD_INITIAL_CLUSTER=a=http://localhost:2380", "name: a")]
@@ -97,6 +112,28 @@ public sealed class UnknownNamesTests
         NodeOptionsResult result = Parse("", $"{name}={value}");
         Assert.NotNull(result.Options);
         Assert.Equal($"{name} is no known variable and has no effect{hint}", Assert.Single(result.Warnings));
+    }
+
+    [Fact]
+    public void A_name_that_begins_an_option_which_is_set_is_a_warning()
+    {
+        NodeOptionsResult result = Parse("--backup-key-file=missing", "ETCD_BACKUP_KEY=k");
+
+        Assert.Contains(result.Warnings, warning => warning.EndsWith("did you mean ETCD_BACKUP_KEY_FILE?", StringComparison.Ordinal));
+        Assert.StartsWith("--backup-key-file:", Assert.Single(result.Errors), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_manual_lists_the_flags_that_protect_data()
+    {
+        string[] sections = ["Security", "TLS", "Backups", "Audit log"];
+        string page = File.ReadAllText(Path.Combine(SolutionFolder.Path, "docs", "reference", "configuration.md"));
+        string list = page.Split("The safety settings are:")[1].ReplaceLineEndings("\n").Split("\n\n")[1];
+
+        // Among the flags of these sections, the list names the exceptions.
+        Assert.All(ServerFlags.Flags, flag => Assert.Equal(
+            (flag.Name, sections.Contains(flag.Section) != list.Contains($"`{flag.Name}`", StringComparison.Ordinal)),
+            (flag.Name, flag.Kind == FlagKind.Safety)));
     }
 
     [Fact]

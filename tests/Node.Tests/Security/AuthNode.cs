@@ -45,6 +45,16 @@ internal sealed class AuthNode : IAsyncDisposable
         return node;
     }
 
+    /// <summary>Starts a member whose environment has one variable.</summary>
+    public static async Task<AuthNode> StartWithVariableAsync(string name, string value, params string[] flags)
+    {
+        string directory = Directory.CreateTempSubdirectory("webetcd-auth-").FullName;
+        AuthNode node = Assemble(directory, "http://127.0.0.1:0", flags, replace: null, new() { [name] = value });
+        node.Runtime.Start(TestParts.NoHooks);
+        await node.Runtime.Consensus.Reads.WaitAsync(CancellationToken.None).AsTask().Soon();
+        return node;
+    }
+
     /// <summary>Starts a member without waiting for a leader.</summary>
     public static AuthNode Launch(string directory, string[] flags, Action<IServiceCollection>? replace = null)
     {
@@ -62,12 +72,13 @@ internal sealed class AuthNode : IAsyncDisposable
         return node;
     }
 
-    private static AuthNode Assemble(string directory, string peerUrl, string[] flags, Action<IServiceCollection>? replace)
+    private static AuthNode Assemble(
+        string directory, string peerUrl, string[] flags, Action<IServiceCollection>? replace, Dictionary<string, string?>? env = null)
     {
         // A single member campaigns at once, so the election timeout only gives its requests more time on a busy machine.
         NodeOptionsResult parsed = NodeOptionsParser.Parse(
             ["--data-dir", directory, "--listen-peer-urls", peerUrl, "--bcrypt-cost", "4", "--election-timeout", "10000", .. flags],
-            new Dictionary<string, string?>());
+            env ?? []);
         Assert.Empty(parsed.Errors);
         var services = new ServiceCollection();
         services.AddLogging();

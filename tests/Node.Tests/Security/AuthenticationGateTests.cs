@@ -1,3 +1,4 @@
+using WebEtcd.Cli.Playground;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Findings;
@@ -11,6 +12,7 @@ namespace WebEtcd.Node.Tests.Security;
 /// <summary>A client port beyond loopback needs a login or client certificates. These nodes open no client port.</summary>
 public sealed class AuthenticationGateTests
 {
+    private const string Variable = RootPassword.IgnoredVariable;
     private const string OpenPort = "--listen-client-urls=https://0.0.0.0:1 --advertise-client-urls=https://n1:1";
     private const string LocalPort = "--listen-client-urls=https://127.0.0.1:1,unixs:///run/a.sock --advertise-client-urls=https://n1:1";
     private const string PeerPort = "--listen-peer-urls=https://127.0.0.1:2 --peer-cert-file=c --peer-key-file=k";
@@ -74,6 +76,54 @@ public sealed class AuthenticationGateTests
         Assert.Matches("--client-cert-auth and a CA.*--allow-insecure-listen", steps);
         Assert.DoesNotContain("--root-password-file", steps, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("secret", true)]
+    [InlineData("", false)]
+    public void A_root_password_in_a_variable_needs_the_gate_on_any_port(string password, bool isNeeded)
+    {
+        NodeOptions options = NodeOptionsParser.Parse(["--allow-insecure-listen"], new Dictionary<string, string?> { [Variable] = password }).Options!;
+
+        Assert.Equal(isNeeded, AuthenticationGate.IsNeeded(options));
+    }
+
+    [Fact]
+    public async Task A_root_password_in_a_variable_stops_only_a_cluster_without_authentication()
+    {
+        await using AuthNode node = await AuthNode.StartWithVariableAsync(Variable, "hidden");
+        AuthenticationGate gate = node.Get<AuthenticationGate>();
+
+        IOException whileEmpty = await Assert.ThrowsAsync<IOException>(() => gate.StartAsync(Cancellation).Soon());
+        await node.PutAsync("a", CallContext.None);
+        IOException withData = await Assert.ThrowsAsync<IOException>(() => gate.StartAsync(Cancellation).Soon());
+
+        Assert.Matches($"any client can.*{Variable} does not enable it.*--root-password-file", whileEmpty.Message);
+        Assert.Matches($"all keys. Remove {Variable} .*etcdctl auth enable", withData.Message);
+        Assert.DoesNotMatch("--root-password-file|--allow-insecure-listen", withData.Message);
+        Assert.DoesNotContain("hidden", whileEmpty.Message + withData.Message, StringComparison.Ordinal);
+
+        await node.EnableAsync();
+        await gate.StartAsync(Cancellation).Soon();
+
+        // No other machine reaches this port.
+        await node.Auth.DisableAsync(new AuthDisableRequest(), await node.LoginAsync("root", "rpw"));
+        Assert.Empty(gate.FindProblems());
+    }
+
+    [Theory]
+    [InlineData("--auto-tls", "gets its users from its source.$")]
+    [InlineData(OpenPort + " --auto-tls", "--client-cert-auth and a CA")]
+    public async Task A_standby_first_says_to_remove_the_variable(string flags, string laterStep)
+    {
+        await using AuthNode node = await AuthNode.StartWithVariableAsync(
+            Variable, "hidden", $"{flags} --follow=http://127.0.0.1:{LoopbackPorts.Free()}".Split(' '));
+
+        Assert.Matches($"^Remove {Variable} .*{laterStep}", node.Get<AuthenticationGate>().Steps);
+    }
+
+    [Fact]
+    public void The_playground_does_not_pass_the_variable_on() =>
+        Assert.Equal((true, false), (PlaygroundNode.IsForeign(Variable), PlaygroundNode.IsForeign(Variable + "_FILE")));
 
     private static NodeOptionsResult Parse(string flags) => NodeOptionsParser.Parse(flags.Split(' '), new Dictionary<string, string?>());
 }
