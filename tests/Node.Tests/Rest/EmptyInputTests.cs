@@ -52,7 +52,7 @@ public sealed class EmptyInputTests(RawRestPort port) : IClassFixture<RawRestPor
     [InlineData("DELETE keys?key=&prefix", null, null, "no_key", "")]
     [InlineData("DELETE keys/a?dryRun=", null, null, "bad_parameter", "'dryRun'")]
     [InlineData("DELETE keys/a?prefix=", null, null, "bad_parameter", "prefix=true")]
-    [InlineData("PUT keys/?key=a", null, "new", "no_key", "leave out the slash")]
+    [InlineData("PUT keys/?key=", null, "new", "no_key", "leave out the slash")]
     [InlineData("POST import?overwrite=", null, Import, "bad_parameter", "overwrite=true")]
     [InlineData("POST import/?overwrite", null, Import, "no_key", "leave out the slash")]
     [InlineData("POST replace/", null, Replacement, "no_key", "leave out the slash")]
@@ -244,6 +244,58 @@ public sealed class EmptyInputTests(RawRestPort port) : IClassFixture<RawRestPor
         Assert.StartsWith("HTTP/1.1 400 ", response, StringComparison.Ordinal);
         Assert.Equal("no_body", CodeOf(JsonElement.Parse(response.Split("\r\n\r\n", 2)[1])));
         Assert.Equal(Before, await DescribeKeysAsync());
+    }
+
+    [Theory]
+    [InlineData("Retire the job\n\nIt has moved.")]
+    [InlineData("Retire the job\r\n\r\nIt has moved.")]
+    [InlineData("Retire the job\n")]
+    public async Task A_deletion_that_has_lost_its_condition_gets_one_refusal(string note)
+    {
+        await ResetAsync("old");
+        string head = $"DELETE /api/v1/keys/a HTTP/1.1\r\nHost: localhost\r\nAuthorization: {port.Root.Token}\r\n";
+
+        string response = await port.ExchangeAsync(Encoding.ASCII.GetBytes($"{head}Etcd-Note: {note}\r\nIf-Match: \"1\"\r\n\r\n"));
+
+        Assert.Equal("cut_request", CodeOf(JsonElement.Parse(response.Split("\r\n\r\n", 2)[1])));
+        Assert.Equal(Before, await DescribeKeysAsync());
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("{}")]
+    public async Task A_whole_deletion_with_a_note_works(string? body)
+    {
+        byte[]? bytes = await BytesOfAsync(body);
+        foreach (Framing framing in FramingsOf(bytes))
+        {
+            await ResetAsync("old");
+            await port.SendAsync(framing, "DELETE keys/a", "Etcd-Note: why", bytes);
+
+            Assert.Equal("a/b=old", await DescribeKeysAsync());
+        }
+    }
+
+    [Fact]
+    public async Task Other_requests_may_be_pipelined()
+    {
+        await ResetAsync("old");
+        string rest = $"HTTP/1.1\r\nHost: localhost\r\nAuthorization: {port.Root.Token}\r\n";
+
+        await port.ExchangeAsync(Encoding.ASCII.GetBytes($"GET /api/v1/keys/a {rest}Etcd-Note: why\r\n\r\n"
+            + $"DELETE /api/v1/keys/a {rest}\r\nDELETE /api/v1/keys/a/b {rest}Etcd-Note: why\r\nConnection: close\r\n\r\n"));
+
+        Assert.Equal("", await DescribeKeysAsync());
+    }
+
+    [Fact]
+    public async Task A_key_in_the_query_may_follow_a_slash()
+    {
+        await ResetAsync("old");
+
+        await port.SendAsync(Framing.All[0], "PUT keys/?key=a", null, [.. "new"u8]);
+
+        Assert.Equal("a=new a/b=old", await DescribeKeysAsync());
     }
 
     [Fact]

@@ -40,6 +40,7 @@ internal sealed class CallFilter(
         string? problemCode = RequestSpans.Aborted;
         try
         {
+            CutDeletion.Refuse(http);
             bool hasPassword = BasicAuthentication.IsUsed(http.Request);
             CancellationToken stopping = rules.EndsWhenServerStops ? lifetime.ApplicationStopping : default;
             gatewayCall = GatewayCall.Open(http, acceptsPassword: hasPassword, stopping: stopping);

@@ -67,10 +67,10 @@ internal sealed class RestCall
         }
     }
 
-    /// <exception cref="ProblemException">The call is a write, and its path ends with the slash after the resource.</exception>
+    /// <exception cref="ProblemException">The call is a write without a key, and its path ends with the slash after the resource.</exception>
     public void RefuseBareSlash()
     {
-        if (IsWrite && _target.Key is "")
+        if (IsWrite && _target.Key is "" && Key.Length == 0)
         {
             throw new ProblemException(
                 400,
