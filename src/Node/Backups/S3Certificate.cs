@@ -1,10 +1,11 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Node.Backups;
 
-/// <summary>Explains why the system rejects the certificate of an S3 store. It accepts exactly the certificates that the system accepts.</summary>
+/// <summary>Verifies the certificate of an S3 store with the system's CAs, and explains a rejection.</summary>
 internal static class S3Certificate
 {
     private const X509ChainStatusFlags UnknownIssuer = X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain;
@@ -14,7 +15,7 @@ internal static class S3Certificate
     {
         if (errors == SslPolicyErrors.None)
         {
-            return true;
+            return ServerTrust.FindUsageProblem(chain!) is null ? true : throw new RejectedException(Explain(X509ChainStatusFlags.NotValidForUsage));
         }
 
         X509ChainStatusFlags faults = (chain?.ChainStatus ?? []).Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);

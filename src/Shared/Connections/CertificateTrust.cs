@@ -17,6 +17,7 @@ internal static class CertificateTrust
     private const int MaxNameCharacters = 200;
     private const string Revoked = "it was revoked";
     private const string NameConstraints = "2.5.29.30";
+    private const string AnyPurpose = "2.5.29.37.0";
     private const X509ChainStatusFlags NoRoot = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 
     /// <summary>Returns a policy that downloads nothing. Without a policy, SslStream calls the issuer's URL in a certificate.</summary>
@@ -73,6 +74,19 @@ internal static class CertificateTrust
             ? lastProblem
             : firstProblem ?? $"no trusted CA has issued it; its issuer is {Printable(certificate.Issuer)}";
     }
+
+    /// <summary>
+    /// Returns why the extended key usages of a verified chain do not permit a purpose; null if they do. .NET ignores them in a certificate
+    /// that has Microsoft's Application Policies, which some CAs copy from the request unchecked.
+    /// </summary>
+    public static string? FindUsageProblem(IEnumerable<X509Certificate2> chain, string purpose) => chain
+        .SelectMany(certificate => certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>())
+        .All(usages => usages.EnhancedKeyUsages.Cast<Oid>().Any(usage => usage.Value == purpose || usage.Value == AnyPurpose))
+            ? null
+            : DescribeWrongUsage(purpose);
+
+    private static string DescribeWrongUsage(string purpose) =>
+        $"it is not meant for {(purpose == KeyPurpose.Client ? "clients" : "servers")} (extended key usage)";
 
     /// <summary>Lists the paths from a certificate to a trusted one by names alone, shortest first.</summary>
     private static IEnumerable<X509Certificate2[]> FindPaths(
@@ -177,7 +191,7 @@ internal static class CertificateTrust
             X509ChainStatus[] faults = [.. chain.ChainStatus.Where(status => !reachesTrusted || (status.Status & ~NoRoot) != 0)];
             if (faults.Any(status => status.Status.HasFlag(X509ChainStatusFlags.NotValidForUsage)))
             {
-                return $"it is not meant for {(purpose == KeyPurpose.Client ? "clients" : "servers")} (extended key usage)";
+                return DescribeWrongUsage(purpose);
             }
 
             if (faults.Length > 0 || !(isValid || reachesTrusted))
@@ -187,7 +201,7 @@ internal static class CertificateTrust
 
             // Nobody vouches for the certificates above the trusted one.
             X509Certificate2[] verified = reachesTrusted ? elements[..(trustedIndex + 1)] : elements;
-            return FindDateProblem(verified) ?? (isRevoked?.Invoke(verified) == true ? Revoked : null);
+            return FindUsageProblem(verified, purpose) ?? FindDateProblem(verified) ?? (isRevoked?.Invoke(verified) == true ? Revoked : null);
         }
         catch (CryptographicException error)
         {

@@ -17,7 +17,7 @@ internal static class ServerTrust
     {
         CertificateChainPolicy = CertificateTrust.CreateOfflinePolicy(authorities),
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
-        RemoteCertificateValidationCallback = authorities is null ? null : (stream, certificate, chain, errors) =>
+        RemoteCertificateValidationCallback = (stream, certificate, chain, errors) =>
         {
             // An exception, since the error for the result "false" would not have the reason.
             if (FindProblem(certificate as X509Certificate2, chain, errors, authorities) is { } problem)
@@ -31,28 +31,29 @@ internal static class ServerTrust
         },
     };
 
+    /// <summary>Returns why a chain that .NET has accepted is not for a server; null if it is.</summary>
+    public static string? FindUsageProblem(X509Chain chain) =>
+        CertificateTrust.FindUsageProblem(chain.ChainElements.Select(element => element.Certificate), KeyPurpose.Server);
+
     private static string? FindProblem(
-        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection authorities)
+        X509Certificate2? certificate, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection? authorities)
     {
         if (certificate is null || chain is null)
         {
             return "it shows none";
         }
 
-        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
+        if (!errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
         {
-            // Revocation is checked only if a program has asked its .NET client for that.
-            X509ChainStatusFlags faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
-            string? problem = (faults & RevocationFaults) != 0
-                ? "it has not passed the check for revocation"
-                : CertificateTrust.FindProblem(certificate, chain.ChainPolicy.ExtraStore, authorities, KeyPurpose.Server);
-            if (problem is not null)
-            {
-                return $"{problem} ({faults})";
-            }
+            return FindUsageProblem(chain);
         }
 
-        return null;
+        // Revocation is checked only if a program has asked its .NET client for that.
+        X509ChainStatusFlags faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
+        string? problem = (faults & RevocationFaults) != 0 ? "it has not passed the check for revocation"
+            : authorities is null ? "the system does not trust it"
+            : CertificateTrust.FindProblem(certificate, chain.ChainPolicy.ExtraStore, authorities, KeyPurpose.Server);
+        return problem is null ? null : $"{problem} ({faults})";
     }
 }
 

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using WebEtcd.Cli;
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tls;
 using WebEtcd.Peers;
@@ -103,9 +104,26 @@ public sealed class TrustTests : IDisposable
     public async Task With_the_roots_of_the_system_nothing_is_downloaded()
     {
         using TrustCase trust = new("the root");
-        (bool isAccepted, _) = await RequestAsync(trust, tls: null, "127.0.0.1");
+        (bool isAccepted, Exception error) = await RequestAsync(trust, tls: null, "127.0.0.1");
+        Assert.Contains("the system does not trust it (PartialChain)", ErrorText.Of(error), StringComparison.Ordinal);
         Assert.False(isAccepted);
         trust.AssertNoDownload();
+    }
+
+    /// <summary>The root in the policy stands in for one of the system.</summary>
+    [Theory]
+    [InlineData("the root", false, true)]
+    [InlineData("the root", true, true)]
+    [InlineData("a certificate for mail with wider application policies", false, false)]
+    [InlineData("a certificate for mail with wider application policies", true, false)]
+    public async Task With_the_roots_of_the_system_the_key_usage_counts_too(string name, bool isStore, bool isAccepted)
+    {
+        using TrustCase trust = new(name);
+        SslClientAuthenticationOptions tls = ServerTrust.CreateOptions(authorities: null);
+        tls.CertificateChainPolicy = new ClientTls(trust.AuthorityFile).Read().CertificateChainPolicy;
+        tls.RemoteCertificateValidationCallback = isStore ? S3Certificate.Verify : tls.RemoteCertificateValidationCallback;
+
+        Assert.Equal(isAccepted, (await RequestAsync(trust, tls, "127.0.0.1")).IsAccepted);
     }
 
     /// <summary>With its issuer in the file, .NET could fetch an OCSP response for the node's own certificate.</summary>

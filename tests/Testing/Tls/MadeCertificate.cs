@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -38,6 +39,11 @@ public sealed record MadeCertificate(X509Certificate2 Certificate, AsymmetricAlg
             request.CertificateExtensions.Add(extension);
         }
 
+        if (traits.HasApplicationPolicies)
+        {
+            request.CertificateExtensions.Add(CreateApplicationPolicies());
+        }
+
         DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(traits.DaysLeft);
         byte[] serial = traits.Serial is { } number ? [number] : [1, .. RandomNumberGenerator.GetBytes(8)];
         X500DistinguishedName issuerName = issuer?.Certificate.SubjectName ?? subject;
@@ -57,6 +63,23 @@ public sealed record MadeCertificate(X509Certificate2 Certificate, AsymmetricAlg
         var keyId = X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier([1]);
         X500DistinguishedName name = issuerName is null ? Certificate.SubjectName : new X500DistinguishedName(issuerName);
         return list.Build(name, SignerOf(Key), 1, DateTimeOffset.UtcNow.AddDays(1), HashAlgorithmName.SHA256, keyId);
+    }
+
+    private static X509Extension CreateApplicationPolicies()
+    {
+        AsnWriter writer = new(AsnEncodingRules.DER);
+        using (writer.PushSequence())
+        {
+            foreach (string purpose in (string[])["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"])
+            {
+                using (writer.PushSequence())
+                {
+                    writer.WriteObjectIdentifier(purpose);
+                }
+            }
+        }
+
+        return new X509Extension("1.3.6.1.4.1.311.21.10", writer.Encode(), critical: false);
     }
 
     private static X509SignatureGenerator SignerOf(AsymmetricAlgorithm key) => key is RSA rsa
@@ -80,6 +103,9 @@ public sealed record CertificateTraits
 
     /// <summary>The start of the URLs of the issuer's certificate, OCSP responder and revocation list.</summary>
     public string? Url { get; init; }
+
+    /// <summary>Whether Microsoft's Application Policies extension permits servers and clients.</summary>
+    public bool HasApplicationPolicies { get; init; }
 
     public X509Extension? Extension { get; init; }
 }

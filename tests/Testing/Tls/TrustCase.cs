@@ -37,6 +37,9 @@ public sealed class TrustCase : IDisposable
         ["the subject of its authority"] = c => new([c.Root], [c.Leaf(c.Root, name: "root")]),
         ["the subject of its RSA authority"] = c =>
             Below(c.Authority("root", null, new() { HasRsaKey = true }), root => new([root], [c.Leaf(root, new() { HasRsaKey = true }, "root")])),
+        ["application policies without a key usage"] = c => new([c.Root], [c.Leaf(c.Root, new() { HasApplicationPolicies = true })]),
+        ["application policies beside any key usage"] = c =>
+            new([c.Root], [c.Leaf(c.Root, new() { Extension = ForAnything, HasApplicationPolicies = true })]),
 
         ["another authority"] = c => new([c.Authority("other", null)], [c.Leaf(c.Root)], NoIssuer),
         ["a missing intermediate"] = c => new([c.Root], [c.Leaf(c.Middle)], NoIssuer),
@@ -66,6 +69,10 @@ public sealed class TrustCase : IDisposable
             new([c.Root], [c.Leaf(c.Root, new() { Extension = ForMail }, "root")], "extended key usage"),
         ["a certificate for mail below the root"] = c => new([c.Root], [c.Leaf(c.Root, new() { Extension = ForMail })], "extended key usage"),
         ["an intermediate for mail"] = c => c.BelowTrusted(new() { Extension = ForMail }, "extended key usage"),
+        ["a certificate for mail with wider application policies"] = c =>
+            new([c.Root], [c.Leaf(c.Root, new() { Extension = ForMail, HasApplicationPolicies = true })], "extended key usage"),
+        ["an intermediate for mail with wider application policies"] = c =>
+            c.BelowTrusted(new() { Extension = ForMail, HasApplicationPolicies = true }, "extended key usage"),
         ["an intermediate of the future"] = c => c.BelowTrusted(new() { DaysLeft = 40 }, "is not valid before"),
         ["an intermediate that must not sign certificates"] = c =>
             c.BelowTrusted(new() { Extension = new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true) }, Refused),
@@ -100,6 +107,8 @@ public sealed class TrustCase : IDisposable
     public string KeyFile => Path.Combine(_directory, "key.pem");
 
     private static X509Extension ForMail => new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.4")], critical: false);
+
+    private static X509Extension ForAnything => new X509EnhancedKeyUsageExtension([new Oid("2.5.29.37.0")], critical: false);
 
     /// <summary>Its identifier is below the number that RFC 5612 reserves for examples.</summary>
     private static X509Extension Unknown => new("1.3.6.1.4.1.32473.1", [5, 0], critical: true);
