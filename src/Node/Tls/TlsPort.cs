@@ -10,6 +10,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using WebEtcd.Http2;
+using WebEtcd.Logic.Messages;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Clients;
@@ -39,16 +40,31 @@ internal static class TlsPort
         PortTls context = listenOptions.ApplicationServices.GetRequiredService<NodeTls>().Client
             ?? throw new InvalidOperationException("An https address needs a certificate.");
         listenOptions.Use(static next => connection => TlsShutdown.AwaitAsync(connection, next));
+        listenOptions.Use(static next => connection => LimitHandshakeAsync(connection, next));
         listenOptions.UseHttps(new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = HandshakeTimeout,
+            // Kestrel's timeout would count a pause of the node.
+            HandshakeTimeout = TimeSpan.FromDays(1),
             OnConnection = connection => ValueTask.FromResult(context.ForServer(connection.Connection.RemoteEndPoint, comparesAddress: false, protocols)),
         });
-        listenOptions.Use(static next => connection => TlsShutdown.SendAsync(connection, next));
+        listenOptions.Use(static next => connection =>
+        {
+            connection.Features.GetRequiredFeature<CountedTimeout>().Dispose();
+            return TlsShutdown.SendAsync(connection, next);
+        });
         if (context.WatchesConnections)
         {
             listenOptions.Use(next => connection => WatchAsync(context, connection, next));
         }
+    }
+
+    /// <summary>The middleware behind the handshake ends the timeout.</summary>
+    private static async Task LimitHandshakeAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        using CountedTimeout timeout = new(HandshakeTimeout, TimeProvider.System);
+        timeout.Expired.Register(() => connection.Abort(new ConnectionAbortedException("the TLS handshake did not end in time")));
+        connection.Features.Set(timeout);
+        await next(connection);
     }
 
     private static async Task WatchAsync(PortTls context, ConnectionContext connection, ConnectionDelegate next)
