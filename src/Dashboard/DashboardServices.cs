@@ -10,11 +10,11 @@ using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
-using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Messages;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Values;
 
@@ -23,9 +23,6 @@ namespace WebEtcd.Dashboard;
 /// <summary>Registers the dashboard.</summary>
 public static class DashboardServices
 {
-    // The largest draft must fit into a message. Blazor sends the text of a field twice, and each character can take an escape.
-    private const long MaximumMessageBytes = (2 * 2 * ValueDraft.MaxTextBytes) + (64 << 10);
-
     /// <summary>
     /// Adds the dashboard's pages. The host provides <c>IKeyValueService</c>, <c>IKeyBrowserService</c>, <c>IChangeLogService</c>, <c>IQueueBrowserService</c>,
     /// <c>IRunLog</c>, <c>ILeaseService</c>, <c>IClusterService</c>, <c>IMaintenanceService</c>, <c>IRaftLogService</c>, <c>IClientInspector</c>, <c>IAuthService</c>, <c>IAccessService</c>,
@@ -45,7 +42,8 @@ public static class DashboardServices
             })
             .AddHubOptions(options =>
             {
-                options.MaximumReceiveMessageSize = MaximumMessageBytes;
+                options.MaximumReceiveMessageSize = IMessageMemory.MaxPageMessageBytes;
+                options.AddFilter(new PageMessageFilter());
                 options.AddFilter(new ReplacedConnectionFilter());
 
                 // A page moves to another node after a few intervals without a message, so the interval is short.

@@ -27,11 +27,16 @@
   const probe = () => connection.invoke(probeMethod).then(() => true, (error) => String(error).includes(probeMethod));
 
   async function deliver(action) {
-    if (!await probe() || !pending.includes(action)) {
+    const isAnswered = await probe();
+    // The node may still refuse the long text of a field, and would then act on the text that it had before.
+    while (isAnswered && webetcdPieces.unanswered()) {
+      await webetcdPieces.unanswered();
+    }
+    if (!isAnswered || !pending.includes(action)) {
       return;
     }
     action.isSent = true;
-    action.held.splice(0).forEach((send) => send());
+    action.held.splice(0).forEach(({ send }) => send());
     if (await probe() && pending.includes(action)) {
       pending = pending.filter((other) => other !== action);
       action.onConfirmed?.();
@@ -52,6 +57,14 @@
     webetcdMessages.say(isInDoubt ? notConfirmed : notSent);
   }
 
+  // The node lacks the text of a field, so the actions that wait are dropped. The connection stays, and needs their other messages.
+  document.addEventListener("webetcd:refused", () => {
+    const dropped = pending.filter((action) => !action.isSent);
+    pending = pending.filter((action) => action.isSent);
+    dropped.flatMap((action) => action.held).filter(({ method }) => method !== callMethod).forEach(({ send }) => send());
+    dropped.reverse().forEach((action) => action.onLost?.());
+  });
+
   // Wraps Blazor's handler. SignalR awaits each handler, so a second one would delay the rendering, and the next message could overtake it.
   function beforeRendering(hub, notify) {
     const on = hub.on.bind(hub);
@@ -68,7 +81,7 @@
     hub.send = (method, ...values) => {
       const last = pending.at(-1);
       if (last && !last.isSent) {
-        return new Promise((resolve) => last.held.push(() => resolve(send(method, ...values))));
+        return new Promise((resolve) => last.held.push({ method, send: () => resolve(send(method, ...values)) }));
       }
       // While it reconnects, Blazor already sends events. The node would handle them with old copies of the fields.
       return method === callMethod && !isUp ? Promise.resolve() : send(method, ...values);

@@ -22,19 +22,37 @@
   let lastField = null;
   document.addEventListener("focusin", ({ target }) => { lastField = target.dataset?.draft ? target : lastField; });
 
-  // The user goes on typing after a move. The node renders the field only after it has taken the draft.
-  function focusWhenShown(name) {
-    const until = performance.now() + 5000;
+  // The node renders a field only after it has taken the draft, which must arrive within 30 s.
+  function whenShown(name, use) {
+    const until = performance.now() + 30_000;
     const timer = setInterval(() => {
       const field = [...document.querySelectorAll("[data-draft]")].find((other) => other.dataset.draft === name);
       if (field || performance.now() > until) {
         clearInterval(timer);
-        field?.focus();
-        if (field?.matches("textarea")) {
-          field.setSelectionRange(field.value.length, field.value.length);
-        }
+      }
+      if (field) {
+        use(field);
       }
     }, 50);
+  }
+
+  // The user goes on typing after a move.
+  function focusEnd(field) {
+    field.focus();
+    if (field.matches("textarea")) {
+      field.setSelectionRange(field.value.length, field.value.length);
+    }
+  }
+
+  // A draft that is too long for the node returns only into its field, where the user can shorten it. Until then it is not released.
+  function fill(field, draft) {
+    if (field.type === "hidden") {
+      webetcdMessages.say("Your draft is too long for the member, so it cannot be shown.");
+      return;
+    }
+    taken.add(draft);
+    field.value = draft.text;
+    ["input", "change"].forEach((type) => field.dispatchEvent(new Event(type, { bubbles: true })));
   }
 
   // The login escapes backslashes.
@@ -84,10 +102,14 @@
       if (!found) {
         return null;
       }
-      taken.add(found);
       if (from && found.focused) {
-        focusWhenShown(name);
+        whenShown(name, focusEnd);
       }
+      if (!webetcdPieces.fits(found.text)) {
+        whenShown(name, (field) => fill(field, found));
+        return ["", found.note];
+      }
+      taken.add(found);
       return [found.text, found.note];
     },
 

@@ -15,6 +15,9 @@
   // The value of each field at its last change event, and of each list when it got the focus.
   const lastValues = new WeakMap();
 
+  // The node has refused a long text. The next action sends it again, and is refused with it.
+  let isTextMissing = false;
+
   const fire = (element, type) => element.dispatchEvent(new Event(type, { bubbles: true }));
   // Such a choice has no submit, so it is an action itself.
   const actsAtOnce = (field) => field.matches(choices) && (!field.form || field.type === "file");
@@ -34,7 +37,18 @@
     [...form.elements].filter(isReplaced).forEach((field) => fire(field, "change"));
   }
 
+  function sendUnconfirmed() {
+    isTextMissing = false;
+    for (const field of [...unconfirmed.keys()].filter((other) => other.isConnected)) {
+      fire(field, "input");
+      fire(field, "change");
+    }
+  }
+
   function act(onLost) {
+    if (isTextMissing) {
+      sendUnconfirmed();
+    }
     sendTyped();
     const sent = new Set(unconfirmed.values());
     webetcdActions.begin({ onLost, onConfirmed: () => forget((field, event) => sent.has(event)) });
@@ -104,11 +118,10 @@
     }
   });
 
+  document.addEventListener("webetcd:refused", () => { isTextMissing = true; });
+
   document.addEventListener("webetcd:up", () => {
-    for (const field of [...unconfirmed.keys()].filter((other) => other.isConnected)) {
-      fire(field, "input");
-      fire(field, "change");
-    }
+    sendUnconfirmed();
     // Escape closes a dialog without the node, which could then never open it again.
     document.querySelectorAll(".dialog:not([open])").forEach((dialog) => dialog.dispatchEvent(new Event("close")));
   });

@@ -167,13 +167,18 @@
     }
   }).observe(document.documentElement, { subtree: true, childList: true });
 
+  function showUnsaved({ cell, text }) {
+    if (cell.dataset.pending) {
+      cell.dataset.pending = `unsaved ${text}`;
+    }
+  }
+
   // Calls are lost with the connection. Afterwards, the node lists each text that it has not saved.
   document.addEventListener("webetcd:down", () => unanswered.forEach((lost) => {
     lost.isLost = true;
-    if (lost.cell.dataset.pending) {
-      lost.cell.dataset.pending = `unsaved ${lost.text}`;
-    }
+    showUnsaved(lost);
   }));
+  document.addEventListener("webetcd:refused", () => unanswered.forEach(showUnsaved));
   document.addEventListener("webetcd:up", () => [...unanswered.values()].forEach((lost) => send(draftOf(lost.key) ? "Keep" : "Discard", lost, lost.text)));
   document.addEventListener("webetcd:up", report);
 

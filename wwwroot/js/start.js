@@ -336,7 +336,8 @@
     ssr: { disableDomPreservation: true },
     circuit: {
       reconnectionHandler,
-      configureSignalR: (builder) => watchFirstConnection(webetcdActions.guard(builder)).withServerTimeout(10000).withKeepAliveInterval(5000),
+      configureSignalR: (builder) => watchFirstConnection(webetcdActions.guard(webetcdPieces.guard(builder)))
+        .withServerTimeout(10000).withKeepAliveInterval(5000),
     },
   });
 

@@ -146,6 +146,7 @@
   }, true);
   window.addEventListener("popstate", () => { wait = null; });
   document.addEventListener("webetcd:down", () => { wait = null; });
+  document.addEventListener("webetcd:refused", () => { wait = null; });
 
   window.addEventListener("submit", (event) => {
     const form = event.target;

@@ -20,8 +20,8 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     /// <summary>Scripts that run after the first paint. The last one, start.js, opens the live connection of the page.</summary>
     public static readonly AssetBundle Scripts = new("js/page.js",
     [
-        "js/double-click.js", "js/keyboard.js", "js/messages.js", "js/actions.js", "js/awaited-secret.js", "js/forms.js", "js/results.js", "js/paste.js",
-        "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/waiting.js", "js/stray-typing.js", "js/rows.js", "js/keys.js",
+        "js/double-click.js", "js/keyboard.js", "js/messages.js", "js/pieces.js", "js/actions.js", "js/awaited-secret.js", "js/forms.js", "js/results.js",
+        "js/paste.js", "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/waiting.js", "js/stray-typing.js", "js/rows.js", "js/keys.js",
         "js/row-focus.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js",
         "js/later-members.js", "js/start.js",
     ]);

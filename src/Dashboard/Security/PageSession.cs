@@ -3,6 +3,7 @@ using System.Security.Claims;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Messages;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
@@ -44,6 +45,7 @@ internal static class PageSession
 
         // Without an authentication type, so that the user counts as anonymous for antiforgery tokens. The services check the session token at each call.
         http.User = new ClaimsPrincipal(new ClaimsIdentity([.. browser, new Claim(TokenClaim, TokenOf(http)!), new Claim(NameClaim, name)]));
+        http.Items[IMessageMemory.UserItem] = name;
         return true;
     }
 

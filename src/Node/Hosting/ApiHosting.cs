@@ -25,6 +25,9 @@ internal static class ApiHosting
 
         services.AddRouting();
         services.AddSingleton(typeof(HubConnectionHandler<>), typeof(CountedHubHandler<>));
+
+        // CountedInput has the timeout of the handshake. SignalR's would count a pause of the node.
+        services.Configure<HubOptions>(static hubs => hubs.HandshakeTimeout = TimeSpan.FromDays(1));
         services.AddGrpcApi(grpc =>
         {
             grpc.MaxRequestBytes = (int)options.Limits.MaxRequestBytes;

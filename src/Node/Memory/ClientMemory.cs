@@ -16,8 +16,7 @@ internal sealed class ClientMemory(MemoryBudget budget, TimeProvider time, IHeap
 
     public RequestObjects Objects { get; } = new(budget);
 
-    /// <summary>SignalR's messages count apart, because a slow client holds them, and must not keep transactions out.</summary>
-    public RequestObjects Messages { get; } = new(budget);
+    public MessageMemory Messages => LazyInitializer.EnsureInitialized(ref field, () => new MessageMemory(Budget, Gate, time));
 
     public Negotiations Negotiations { get; } = new(budget, time);
 

@@ -30,10 +30,10 @@ internal static class MemoryErrors
             + "Try again, send fewer items in one request, or give the member more memory.",
     };
 
-    public static EtcdError TooManyNegotiations(long limit) => EtcdErrors.TooManyRequests with
+    public static EtcdError TooManyNegotiations(int ofCaller, int ofAll) => EtcdErrors.TooManyRequests with
     {
-        Detail = $"Pages and clients of the hub have begun {limit} connections within {Negotiations.Lifetime.TotalSeconds} s, "
-            + "and the member has no memory for more. Try again, keep connections open, or give the member more memory.",
+        Detail = $"Pages and clients of the hub have negotiated {ofAll} connections that are not open yet, {ofCaller} of them for this "
+            + "caller, and the member has no memory for more. Try again, open each negotiated connection, or give the member more memory.",
     };
 
     public static EtcdError UsedUp(MemoryShare share) => EtcdErrors.TooManyRequests with

@@ -44,6 +44,13 @@ public sealed class PaletteTests : IAsyncDisposable
         Assert.Equal(page, Titles(Open(term), "Pages")[0]);
 
     [Fact]
+    public void A_query_beyond_the_limit_of_its_field_is_ignored()
+    {
+        Assert.Equal(["Elections"], Titles(Open("vote".PadRight(2048)), "Pages"));
+        Assert.Equal(Titles(Open(""), "Pages"), Titles(Open("vote".PadRight(2049)), "Pages"));
+    }
+
+    [Fact]
     public void Words_find_pages_members_and_actions()
     {
         Assert.Equal(["Elections"], Titles(Open("vote"), "Pages"));

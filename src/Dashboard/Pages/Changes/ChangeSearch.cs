@@ -12,6 +12,9 @@ namespace WebEtcd.Dashboard.Pages.Changes;
 /// <param name="zone">The time zone of typed times.</param>
 internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
 {
+    /// <summary>The longest spelling of a key fits. The time to split a text grows with the square of its words.</summary>
+    public const int MaxCharacters = 32 * 1024;
+
     private const string QuoteHint = "To search the keys for such a text, put it in quotes.";
 
     // As in "Tue Dec 29 12:00:00 UTC 2026".
@@ -28,7 +31,9 @@ internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
     public ChangesAddress? Apply(string text, ChangesAddress address, out string? problem)
     {
         IReadOnlyList<TypedTerm> terms = Split(text);
-        problem = terms.Select(term => ProblemOf(term, terms)).FirstOrDefault(found => found is not null);
+        problem = text.Length > MaxCharacters
+            ? $"A search takes at most {MaxCharacters} characters. Shorten it."
+            : terms.Select(term => ProblemOf(term, terms)).FirstOrDefault(found => found is not null);
         if (problem is not null)
         {
             return null;
@@ -44,9 +49,14 @@ internal sealed partial class ChangeSearch(LocalTime zone, DateTimeOffset now)
         return address.ToQuery(1, now, out problem) is null ? null : address;
     }
 
-    /// <summary>Splits any text, also one that is still being typed.</summary>
+    /// <summary>Splits any text, also one that is still being typed. One that is too long has no terms.</summary>
     public IReadOnlyList<TypedTerm> Split(string text)
     {
+        if (text.Length > MaxCharacters)
+        {
+            return [];
+        }
+
         List<TypedTerm> terms = [];
         for (Match word = Word().Match(text); word.Success; word = Word().Match(text, terms[^1].End))
         {

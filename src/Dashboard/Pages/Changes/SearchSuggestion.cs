@@ -17,6 +17,12 @@ internal sealed record SearchSuggestion(string Head, SearchTerm Term)
     /// <param name="shown">Changes on the page. Their folders, users and addresses are suggested as values.</param>
     public static IReadOnlyList<SearchSuggestion> For(string text, ChangeSearch search, IReadOnlyList<RecordedChange> shown)
     {
+        // A suggestion repeats the text, and adds a term whose value can be a long key.
+        if (text.Length > ChangeSearch.MaxCharacters / 4)
+        {
+            return [];
+        }
+
         // A range is rare, and is suggested only when its word is typed.
         IEnumerable<SearchTerm> filters = ChangeFilter.All.Where(filter => filter != ChangeFilter.Contains)
             .Select(filter => new SearchTerm(filter, ""));

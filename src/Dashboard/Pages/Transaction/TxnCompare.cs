@@ -39,7 +39,7 @@ public sealed class TxnCompare
     /// <summary>Reads a <see cref="Line"/>; null when it is invalid.</summary>
     public static TxnCompare? Parse(string line)
     {
-        string[] words = line.Split(' ');
+        string[] words = line.Split(' ', 5);
         return words is [var target, var sign, var key, var operand]
             && Enum.TryParse(target, ignoreCase: true, out TxnTarget parsedTarget) && Enum.IsDefined(parsedTarget) && Array.IndexOf(RelationSigns, sign) is >= 0 and var relation
             ? new TxnCompare { Target = parsedTarget, Relation = (TxnRelation)relation, Key = TxnToken.Unescape(key), Operand = TxnToken.Unescape(operand) }

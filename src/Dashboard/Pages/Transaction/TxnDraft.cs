@@ -9,6 +9,9 @@ public sealed class TxnDraft
     /// <summary>Maximum number of lines in each part: the default limit of the server.</summary>
     public const int MaxLines = 128;
 
+    /// <summary>A draft has its invalid lines after the others, so only invalid lines lie beyond this number.</summary>
+    public const int MaxTextLines = 8 * MaxLines;
+
     private const string IfWord = "if ";
     private const string ThenWord = "then ";
     private const string ElseWord = "else ";
@@ -44,7 +47,7 @@ public sealed class TxnDraft
     /// <summary>Reads <see cref="Text"/>.</summary>
     public static TxnDraft Parse(string text)
     {
-        string[] lines = text.Split('\n');
+        string[] lines = [.. text.Split('\n', MaxTextLines + 1).Take(MaxTextLines)];
         return Parse(Of(IfWord), Of(ThenWord), Of(ElseWord));
 
         IEnumerable<string> Of(string word) => lines.Where(line => line.StartsWith(word, StringComparison.Ordinal)).Select(line => line[word.Length..]);

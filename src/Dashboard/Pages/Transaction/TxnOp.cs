@@ -38,7 +38,7 @@ public sealed class TxnOp
     /// <summary>Reads a <see cref="Line"/>; null when it is invalid.</summary>
     public static TxnOp? Parse(string line)
     {
-        string[] words = line.Split(' ');
+        string[] words = line.Split(' ', 5);
         int kind = Array.IndexOf(KindWords, words[0]);
         if (kind < 0 || words.Length < 2 || words.Length > (kind == (int)TxnOpKind.Put ? 4 : 2))
         {

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.AspNetCore.SignalR.Protocol;
+using WebEtcd.Logic.Messages;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Clients;
 using WebEtcd.Node.Security;
@@ -92,7 +93,7 @@ internal static class HubAccess
     {
         try
         {
-            await CheckAsync(http);
+            http.Items[IMessageMemory.UserItem] = await CheckAsync(http);
         }
         catch (HubException error)
         {

@@ -1,28 +1,31 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.SignalR;
+using WebEtcd.Logic.Messages;
 using WebEtcd.Node.Memory;
-using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Node.Api.Hubs;
 
 /// <summary>
-/// Reserves the memory of a SignalR message while it arrives, which is a few megabytes for the draft of a page. A read throws
+/// Reserves the memory of a SignalR message while it arrives, and limits its time and that of the handshake. A read throws
 /// <see cref="HubException"/> if the message does not fit, or is late. SignalR then sends the reason, and closes the connection.
 /// </summary>
-internal sealed class CountedInput(PipeReader inner, RequestObjects messages, TimeProvider time) : PipeReader, IDisposable
+/// <param name="memoryOf">The memory that so many received bytes take.</param>
+internal sealed class CountedInput(PipeReader inner, MessageMemory.Hold hold, Func<long, long> memoryOf, TimeProvider time)
+    : PipeReader, IDisposable
 {
-    /// <summary>The bytes of a message, and its strings.</summary>
-    public const int Copies = 3;
+    /// <summary>SignalR's default, which it measures by the clock.</summary>
+    public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>SignalR has the same limit, but only for a client that has sent a ping.</summary>
-    public static readonly TimeSpan MaxArrivalTime = TimeSpan.FromSeconds(30);
+    private ReadOnlySequence<byte> _buffer;
+    private CountedTimeout? _arrival = new(HandshakeTimeout, time);
+    private bool _hasHandshake;
 
-    private SequencePosition _start;
-    private HeldBytes? _held;
-    private long _heldSince;
+    /// <summary>Called when SignalR has read the handshake.</summary>
+    public Action? OnHandshake { get; init; }
 
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-        Count(await (_held is null ? inner.ReadAsync(cancellationToken) : ReadInTimeAsync(cancellationToken)));
+        Count(await (_arrival is null ? inner.ReadAsync(cancellationToken) : ReadInTimeAsync(_arrival.Expired, cancellationToken)));
 
     public override bool TryRead(out ReadResult result)
     {
@@ -35,11 +38,15 @@ internal sealed class CountedInput(PipeReader inner, RequestObjects messages, Ti
 
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
-        if (!consumed.Equals(_start))
+        long leftBytes = _buffer.Slice(consumed).Length;
+        if (leftBytes < _buffer.Length)
         {
-            Dispose();
+            EndMessage();
+            hold.TryHold(CountedBytesOf(leftBytes));
         }
 
+        _arrival ??= hold.Bytes > 0 ? new CountedTimeout(IMessageMemory.MaxArrivalTime, time) : null;
+        _buffer = default;
         inner.AdvanceTo(consumed, examined);
     }
 
@@ -49,39 +56,46 @@ internal sealed class CountedInput(PipeReader inner, RequestObjects messages, Ti
 
     public void Dispose()
     {
-        _held?.Dispose();
-        _held = null;
+        _arrival?.Dispose();
+        hold.Dispose();
     }
 
-    private async ValueTask<ReadResult> ReadInTimeAsync(CancellationToken cancellation)
+    private void EndMessage()
     {
-        TimeSpan left = MaxArrivalTime - time.GetElapsedTime(_heldSince);
-        using CancellationTokenSource late = new(left > TimeSpan.Zero ? left : TimeSpan.Zero, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, cancellation);
+        _arrival?.Dispose();
+        _arrival = null;
+        if (!_hasHandshake)
+        {
+            _hasHandshake = true;
+            OnHandshake?.Invoke();
+        }
+    }
+
+    private long CountedBytesOf(long receivedBytes) => memoryOf(receivedBytes) is > RequestObjects.FreeBytes and long bytes ? bytes : 0;
+
+    private async ValueTask<ReadResult> ReadInTimeAsync(CancellationToken late, CancellationToken cancellation)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(late, cancellation);
         try
         {
             return await inner.ReadAsync(either.Token);
         }
-        catch (OperationCanceledException) when (late.IsCancellationRequested)
+        catch (OperationCanceledException) when (late.IsCancellationRequested && _hasHandshake)
         {
-            throw new HubException($"A large message has not arrived within {MaxArrivalTime.TotalSeconds} s. Try again on a faster link.");
+            throw new HubException(
+                $"A large message has not arrived within {IMessageMemory.MaxArrivalTime.TotalSeconds} s. Try again on a faster link.");
         }
     }
 
     private ReadResult Count(ReadResult read)
     {
-        _heldSince = _held is null ? time.GetTimestamp() : _heldSince;
-        _start = read.Buffer.Start;
-        Dispose();
-        try
+        _buffer = read.Buffer;
+        if (hold.TryHold(CountedBytesOf(read.Buffer.Length)))
         {
-            _held = messages.Reserve(read.Buffer.Length * Copies);
             return read;
         }
-        catch (EtcdException)
-        {
-            inner.AdvanceTo(read.Buffer.End);
-            throw new HubException("The member has no memory for so large a message now. Try again, or give the member more memory.");
-        }
+
+        inner.AdvanceTo(read.Buffer.End);
+        throw new HubException("The member has no memory for so large a message now. Try again, or give the member more memory.");
     }
 }

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.SignalR;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Memory;
@@ -10,8 +12,6 @@ internal sealed class HubConnectionFilter : IHubFilter
     /// <summary>What the hub adds to a network connection whose client reads nothing: its objects, and its buffers with a small item.</summary>
     public const int ConnectionBytes = 32 * 1024;
 
-    private const string HeldKey = "memory";
-
     public async Task OnConnectedAsync(HubLifetimeContext context, Func<HubLifetimeContext, Task> next)
     {
         await next(context);
@@ -22,13 +22,9 @@ internal sealed class HubConnectionFilter : IHubFilter
             throw new HubException("this member has no memory for a further connection to the hub; use another member, or raise its limit");
         }
 
-        context.Context.Items[HeldKey] = new HeldBytes(share.Release, ConnectionBytes, watch: null);
-    }
-
-    /// <summary>SignalR calls this only if <see cref="OnConnectedAsync"/> has succeeded.</summary>
-    public Task OnDisconnectedAsync(HubLifetimeContext context, Exception? exception, Func<HubLifetimeContext, Exception?, Task> next)
-    {
-        ((HeldBytes)context.Context.Items[HeldKey]!).Dispose();
-        return next(context, exception);
+        // A connection that polls outlasts its hub, until its next poll or until SignalR drops it.
+        IFeatureCollection connection = context.Context.Features;
+        connection.GetRequiredFeature<IConnectionLifetimeFeature>().ConnectionClosed.Register(() => share.Release(ConnectionBytes));
+        connection.Get<Negotiations.Negotiation>()?.Dispose();
     }
 }

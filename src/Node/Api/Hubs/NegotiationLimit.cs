@@ -1,7 +1,10 @@
+using System.Text.Json;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
+using WebEtcd.Logic.Messages;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Api.Hubs;
 
@@ -16,21 +19,68 @@ internal static class NegotiationLimit
         EndpointMetadataCollection? metadata = http.GetEndpoint()?.Metadata;
         if (metadata?.GetMetadata<NegotiateMetadata>() is not null)
         {
-            try
-            {
-                HttpBuffers.MemoryOf(http).Negotiations.Add();
-            }
-            catch (EtcdException error)
-            {
-                return PlainRefusals.WriteAsync(http, error);
-            }
-        }
-        else if (metadata?.GetMetadata<HubMetadata>() is not null && IsLarge(http.Request) && !HttpBuffers.MemoryOf(http).Gate.TryPass())
-        {
-            return PlainRefusals.WriteAsync(http, new EtcdException(MemoryErrors.NearlyFull));
+            return NegotiateAsync(http, next);
         }
 
-        return next(http);
+        if (metadata?.GetMetadata<HubMetadata>() is null)
+        {
+            return next(http);
+        }
+
+        // SignalR keeps the items of a first poll, but not its features.
+        http.Items[typeof(HubCaller)] = FindCaller(http);
+        return IsLarge(http.Request) && !HttpBuffers.MemoryOf(http).Gate.TryPass()
+            ? RefuseAsync(http, new EtcdException(MemoryErrors.NearlyFull))
+            : next(http);
+    }
+
+    /// <summary>The caller of the request with which a connection has begun.</summary>
+    public static HubCaller CallerOf(HttpContext http) => (HubCaller)http.Items[typeof(HubCaller)]!;
+
+    private static HubCaller FindCaller(HttpContext http) => http.Items[IMessageMemory.UserItem] is string { Length: > 0 } user
+        ? new HubCaller(user, Address: null)
+        : new HubCaller(User: null, http.Features.Get<IForwardedClient>()?.Address ?? http.Connection.RemoteIpAddress?.ToString());
+
+    private static async Task NegotiateAsync(HttpContext http, RequestDelegate next)
+    {
+        Negotiations negotiations = HttpBuffers.MemoryOf(http).Negotiations;
+        Negotiations.Negotiation negotiation;
+        try
+        {
+            negotiation = negotiations.Add(FindCaller(http));
+        }
+        catch (EtcdException error)
+        {
+            await RefuseAsync(http, error);
+            return;
+        }
+
+        // Only its answer names the connection that SignalR has prepared.
+        Stream body = http.Response.Body;
+        using MemoryStream answer = new();
+        http.Response.Body = answer;
+        try
+        {
+            await next(http);
+        }
+        finally
+        {
+            http.Response.Body = body;
+        }
+
+        ReadOnlyMemory<byte> json = answer.GetBuffer().AsMemory(0, (int)answer.Length);
+        if (json.Span is [(byte)'{', ..] && JsonElement.Parse(json.Span).TryGetProperty("connectionId", out JsonElement id))
+        {
+            negotiations.Name(negotiation, id.GetString()!);
+        }
+
+        await body.WriteAsync(json, http.RequestAborted);
+    }
+
+    private static Task RefuseAsync(HttpContext http, EtcdException error)
+    {
+        http.Response.Headers.RetryAfter = $"{Negotiations.Lifetime.TotalSeconds}";
+        return PlainRefusals.WriteAsync(http, error);
     }
 
     private static bool IsLarge(HttpRequest request) =>

@@ -36,6 +36,17 @@ public sealed class ChangeSearchTests
     public void A_text_becomes_the_filters_of_an_address(string text, string query) =>
         Assert.Equal(ChangesAddress.Parse("?" + query), Search.Apply(text, new ChangesAddress(), out _));
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void A_text_beyond_the_limit_is_not_split(int excess, bool isRead)
+    {
+        string text = "a".PadRight(ChangeSearch.MaxCharacters + excess);
+        Assert.Equal(isRead, Search.Apply(text, new ChangesAddress(), out string? problem) is not null);
+        Assert.Equal((isRead, isRead), (problem is null, Search.Split(text).Count > 0));
+        Assert.Equal(isRead, SearchSuggestion.For(text[..((ChangeSearch.MaxCharacters / 4) + excess)], Search, []).Count > 0);
+    }
+
     [Fact]
     public void A_term_replaces_only_its_own_filter() =>
         Assert.Equal(ChangesAddress.Parse("?user=bob&since=1h"), Search.Apply("user:bob", ChangesAddress.Parse("?user=ann&since=1h"), out _));

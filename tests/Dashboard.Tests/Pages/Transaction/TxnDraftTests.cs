@@ -15,6 +15,13 @@ public sealed class TxnDraftTests
         ["delete k", "delete-prefix /p/"]);
 
     [Fact]
+    public void A_draft_of_countless_lines_is_read_only_up_to_a_limit()
+    {
+        var draft = TxnDraft.Parse(string.Join('\n', Enumerable.Repeat("then get k", 100_000)));
+        Assert.Equal((TxnDraft.MaxLines, TxnDraft.MaxTextLines - TxnDraft.MaxLines), (draft.Then.Count, draft.InvalidLines.Count));
+    }
+
+    [Fact]
     public void Lines_are_read_back_unchanged()
     {
         Assert.Equal(All.Text, TxnDraft.Parse(All.Text).Text);

@@ -151,7 +151,7 @@ internal readonly record struct DraftOrigin(long Revision, bool IsHex)
 {
     public static bool TryParse(string text, out DraftOrigin origin)
     {
-        string[] parts = text.Split(' ');
+        string[] parts = text.Split(' ', 3);
         bool isValid = long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out long revision) && parts.Length == 2;
         origin = new DraftOrigin(revision, isValid && parts[1] == "hex");
         return isValid;

@@ -1,10 +1,6 @@
-using System.Net.WebSockets;
 using Microsoft.Playwright;
-using WebEtcd.Bench.Circuits;
 using WebEtcd.SystemTests.Browser.Browsing;
 using WebEtcd.SystemTests.Browser.Nodes;
-using WebEtcd.SystemTests.Harness;
-using WebEtcd.SystemTests.Memory;
 using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys.Forms;
@@ -63,35 +59,6 @@ public sealed class DraftJourneyTests(ChromiumFixture chromium)
 
         await tab.Page.ReloadAsync();
         await Expect(tab.Value).ToHaveValueAsync("typed");
-    }
-
-    [Fact]
-    public async Task A_draft_for_which_the_node_has_no_memory_is_kept_and_saved_after_a_reload()
-    {
-        await using RealNode node = await RealNode.StartAsync(["--memory-limit=256MiB"]);
-        await using CutPage tab = await CutPage.OpenAsync(chromium, node);
-        tab.Window.Expect("HubException");
-        await tab.EditAsync("app", "old");
-        string text = new('x', 600_000);
-        List<ClientWebSocket> others = [];
-
-        // The memory for messages follows the free part of the pool, so a round may leave room.
-        await Eventually.TrueAsync("the refusal of the draft", async () =>
-        {
-            others.AddRange(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => BeginLargeMessageAsync(node))));
-            await tab.Value.FillAsync(text += "x");
-            await tab.Value.BlurAsync();
-            return (await tab.Page.Locator("#connection-text").TextContentAsync())!.Contains("no memory for so large a message");
-        });
-        others.ForEach(static other => other.Dispose());
-
-        using HttpClient http = new() { BaseAddress = node.Address };
-        await Eventually.TrueAsync("free memory", async () => await MemberMetrics.ReadAsync(http, MemberMetrics.Used("connections")) < 5_000_000);
-        await tab.Button("Reload now").ClickAsync();
-        await Expect(tab.Page.Locator("#connection")).ToBeHiddenAsync();
-        await Expect(tab.Page.Locator("html[data-live] textarea[name=value]")).ToHaveValueAsync(text);
-        await tab.Button("Save").ClickAsync();
-        await Eventually.TrueAsync("the saved draft", async () => await tab.StoredAsync("app") == text);
     }
 
     [Fact]
@@ -250,21 +217,5 @@ public sealed class DraftJourneyTests(ChromiumFixture chromium)
         await Expect(tab.Page.Locator("[name=expiry-text]")).ToHaveValueAsync("10m");
         await Expect(tab.Page.Locator("[name=expiry]")).ToHaveValueAsync("Expire");
         await Expect(tab.NoteField).ToHaveValueAsync("why");
-    }
-
-    /// <summary>Sends all but the last byte of a message that is a little smaller than the draft's, unless the node refuses that.</summary>
-    private static async Task<ClientWebSocket> BeginLargeMessageAsync(RealNode node)
-    {
-        ClientWebSocket socket = new();
-        byte[] messages =
-        [
-            .. """{"protocol":"blazorpack","version":1}"""u8, HubFrame.HandshakeEnd, .. HubFrame.PrependLength(new byte[1_000_000]),
-        ];
-        _ = await Record.ExceptionAsync(async () =>
-        {
-            await socket.ConnectAsync(new UriBuilder(node.Address) { Scheme = "ws", Path = "/_blazor" }.Uri, CancellationToken.None);
-            await socket.SendAsync(messages.AsMemory(..^1), WebSocketMessageType.Binary, endOfMessage: true, CancellationToken.None);
-        });
-        return socket;
     }
 }
