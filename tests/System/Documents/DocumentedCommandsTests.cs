@@ -72,6 +72,7 @@ public sealed class DocumentedCommandsTests
         ("docs/migrating.md", "ETCD_FOLLOW_USER", "a source with users; TakeOverTests"),
         ("docs/monitoring.md", "webetcd --notify-url", "the address of a chat"),
         ("docs/monitoring.md", "webetcd notify-test", "the address of a chat; NotifyTestTests"),
+        ("docs/proxy.md", "", nameof(ProxyGuideTests)),
         ("docs/recipes.md", "", "DocumentTests, with what they print"),
         ("docs/reference/members.md", "webetcd --name n1 ... --join", "three machines; JoinTests"),
         ("docs/reference/rest-api.md", "", "DocumentTests, with what they print"),
