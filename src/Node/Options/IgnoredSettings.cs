@@ -61,7 +61,8 @@ internal sealed class IgnoredSettings(List<string> errors, List<string> warnings
 
     private static Flag? FindFlag(string? name) => ServerFlags.Flags.FirstOrDefault(flag => flag.Names.Contains(name));
 
-    private static EffectiveOption? FindEffective(NodeOptions options, Flag? flag) => options.Effective().LastOrDefault(option => option.Name == flag?.Name);
+    private static EffectiveOption? FindEffective(NodeOptions options, Flag? flag) =>
+        options.Effective().LastOrDefault(option => option.Name == flag?.Name);
 
     private static bool MeansDefault(Flag flag, string text, string defaultText) => flag switch
     {

@@ -68,7 +68,7 @@ public sealed class CallContext
     /// </summary>
     public RunStep? RunStep { get; private init; }
 
-    /// <summary>True for a watch that the node opens to serve another call, such as a lock. The client does not get its values.</summary>
+    /// <summary>True for a watch or read that the node makes to serve another call, such as a lock. The client does not get its values.</summary>
     public bool IsInternal { get; private init; }
 
     /// <summary>A copy of this context with <see cref="IsInternal"/>.</summary>
