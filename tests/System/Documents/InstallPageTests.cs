@@ -19,16 +19,16 @@ public sealed class InstallPageTests
             export PATH=$DOTNET_CLI_HOME/.dotnet/tools:$PATH
             git clone --quiet "$CHECKOUT" origin || exit 1
             {Block("git clone").ToScript().Replace(" URL ", " \"$PWD/origin\" ", StringComparison.Ordinal)}
-            old=$(webetcd --version | tail -n 1)
+            old=$(webetcd --version | grep ^WebEtcd)
             GIT_COMMITTER_DATE='@'$(($(git -C origin log -1 --format=%ct) + 3600))' +0000' git -C origin -c user.name=tester -c user.email=tester@localhost commit --quiet --allow-empty --message newer || exit 1
             {Block("git -C").ToScript()}
-            new=$(webetcd --version | tail -n 1)
+            new=$(webetcd --version | grep ^WebEtcd)
             echo "$old was updated to $new"
             [ "$old" != "$new" ] && [ "$(printf '%s\n' "$old" "$new" | sort --version-sort)" = "$(printf '%s\n' "$old" "$new")" ] || exit 1
             dotnet tool uninstall --global webetcd || exit 1
             cd webetcd
             {Block("dotnet pack").ToScript()}
-            [ "$(webetcd --version | tail -n 1)" = "$new" ] || exit 1
+            [ "$(webetcd --version | grep ^WebEtcd)" = "$new" ] || exit 1
             """, Deadline, withNetwork: true);
     }
 

@@ -17,7 +17,7 @@ public sealed class ToolTests
         LicenseFiles.AssertOfProgram(Path.GetDirectoryName(program)!, hasRuntime: false);
         string home = Directory.CreateDirectory(directory["somewhere"]).FullName;
         CommandRun version = await RunAsync(tool, home, "--version");
-        Assert.Equal(["etcd Version: 3.6.17", $"WebEtcd Version: {tool.PackageVersion}"], version.Output.Trim().Split('\n'));
+        Assert.Equal(["etcd Version: 3.6.17", $"WebEtcd Version: {tool.PackageVersion}"], version.Output.Split('\n').Take(2));
 
         var ports = ServerPorts.Free();
         string[] flags = ServerNode.AddressFlags(ports);
