@@ -69,13 +69,17 @@ internal sealed class PageMessageFilter : IHubFilter
     private static async ValueTask<object?> InvokeCountedAsync(
         HubInvocationContext call, Func<HubInvocationContext, ValueTask<object?>> next, int characters)
     {
-        ValueTask<object?> result;
+        Task<object?> result;
 
         // The hub decodes its arguments before it first waits. It may then wait for a client that does not read.
         using (IMessageHold? hold = NewHold(call))
         {
-            await (hold?.HoldArgumentsAsync(characters, call.Context.ConnectionAborted) ?? ValueTask.CompletedTask);
-            result = next(call);
+            if (hold is not null)
+            {
+                await hold.HoldArgumentsAsync(characters, call.Context.ConnectionAborted);
+            }
+
+            result = next(call).AsTask();
         }
 
         return await result;

@@ -183,7 +183,7 @@ public sealed class LongTextJourneyTests(ChromiumFixture chromium) : ClusterTest
     }
 
     /// <summary>Begins ever shorter texts at the browser's address, until next to nothing is left of that caller's half.</summary>
-    private static async Task<IDisposable> UseUpMemoryAsync(RealNode node)
+    private static async Task<Connections> UseUpMemoryAsync(RealNode node)
     {
         Connections held = [];
         foreach (int megabytes in (int[])[8, 8, 4, 4, 2, 1, 0, 0, 0, 0])
