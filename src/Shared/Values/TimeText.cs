@@ -125,7 +125,8 @@ public static partial class TimeText
         }
 
         const DateTimeStyles Styles = DateTimeStyles.AssumeUniversal | DateTimeStyles.AllowInnerWhite;
-        return DateTimeOffset.TryParseExact(text, UtcFormats, CultureInfo.InvariantCulture, Styles, out DateTimeOffset time) ? time : null;
+        bool isTime = DateTimeOffset.TryParseExact(text, UtcFormats, CultureInfo.InvariantCulture, Styles, out DateTimeOffset time);
+        return isTime && !Hour24().IsMatch(text) ? time : null;
     }
 
     private static DateTimeOffset[] ParseDateAndTime(string text, DateTimeOffset now, TimeZoneInfo? zone, bool isFuture)
@@ -217,10 +218,14 @@ public static partial class TimeText
     [GeneratedRegex(@"^((?i:now)|( *(?<count>[0-9]{1,10}) *(?<unit>s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?|w|weeks?)){1,8}( +(?i:ago))?)\z")]
     private static partial Regex Age();
 
-    /// <summary>Digits of a second beyond the seventh are dropped.</summary>
+    /// <summary>The hour 24 in any of the <see cref="UtcFormats"/>, which the runtime accepts.</summary>
+    [GeneratedRegex("[T -]24[:-]?00[:-]?00")]
+    private static partial Regex Hour24();
+
+    /// <summary>Digits of a second beyond the seventh are dropped. The runtime would read 24:00 as the beginning of the day.</summary>
     [GeneratedRegex(
         @"^((?<date>[0-9]{4}-[0-9]{2}-[0-9]{2}|[0-9]{1,2} [A-Za-z]{3,9}( [0-9]{4})?)([Tt]|,? +|\z))?"
-        + @"((?<clock>[0-9]{1,2}:[0-9]{2}(:[0-9]{2}([.,][0-9]{1,7})?)?)((?<=[.,][0-9]{7})[0-9]{1,9})? *(?<zone>[^ ].{0,63})?)?\z")]
+        + @"((?<clock>([01]?[0-9]|2[0-3]):[0-9]{2}(:[0-9]{2}([.,][0-9]{1,7})?)?)((?<=[.,][0-9]{7})[0-9]{1,9})? *(?<zone>[^ ].{0,63})?)?\z")]
     private static partial Regex DateAndTime();
 
     /// <summary>Go prints the name of the zone after the offset.</summary>
