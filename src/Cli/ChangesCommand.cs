@@ -46,7 +46,7 @@ internal static class ChangesCommand
             }
             catch (Exception error) when (IsFailure(error))
             {
-                await errors.WriteLineAsync($"webetcd changes: {options.Tls.Describe(error, member)}", CancellationToken.None);
+                await errors.WriteLineAsync($"webetcd changes: {TlsHints.Describe(error, member)}", CancellationToken.None);
                 bool isMemberFault = error is OperationCanceledException or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError };
                 if (hasPrinted || !isMemberFault)
                 {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Reflection;
 using System.Text.Json;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
@@ -193,7 +194,7 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
     private static string[] TextsOf(JsonElement body, string name) =>
         [.. body.GetProperty(name).EnumerateArray().Select(text => text.ToString())];
 
-    /// <summary>A process that refuses the user or the handshake runs, so its member does not count as lost.</summary>
+    /// <summary>A process that refuses the user, the handshake or the certificate runs, so its member does not count as lost.</summary>
     private MemberReply ReplyOf(MemberAddress address, Exception error)
     {
         if (error is HttpRequestException { StatusCode: HttpStatusCode.Unauthorized } && login is not null && !address.GetsPassword)
@@ -204,7 +205,8 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
 
         bool refuses = error is HttpRequestException { StatusCode: HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden }
             or HttpRequestException { StatusCode: HttpStatusCode.TooManyRequests }
-            or HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError };
-        return MemberReply.Without(address, refuses ? Absence.Unread : Absence.Silent, DoctorRemote.Describe(error, address.Url, options));
+            or HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            || CertificateRefusalHandler.FindHint(error) is not null;
+        return MemberReply.Without(address, refuses ? Absence.Unread : Absence.Silent, DoctorRemote.Describe(error, address.Url));
     }
 }

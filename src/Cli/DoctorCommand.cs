@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Copies;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Values;
@@ -130,7 +131,14 @@ internal static class DoctorCommand
         }
         catch (Exception error) when (DoctorRemote.IsFailure(error))
         {
-            lines.Add($"{address}: {DoctorRemote.Describe(error, member.Url, options)}");
+            lines.Add($"{address}: {DoctorRemote.Describe(error, member.Url)}");
+            if (CertificateRefusalHandler.FindHint(error) is not null)
+            {
+                lines.Add("  What to do: this member runs, so repeat this command with a client certificate that it accepts. "
+                    + "If the address is that of a proxy for a member that is down, leave it out of --endpoints.");
+                return new Visit(member, answer, lines);
+            }
+
             bool isUnreachable = error is HttpRequestException { StatusCode: null } or OperationCanceledException or JsonException;
             if (isUnreachable)
             {
@@ -164,11 +172,11 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
             or JsonException or KeyNotFoundException or InvalidOperationException or FormatException;
 
     /// <summary>Says why a request has failed, without a full stop.</summary>
-    public static string Describe(Exception error, Uri member, DoctorOptions options) => error switch
+    public static string Describe(Exception error, Uri member) => error switch
     {
         OperationCanceledException => "it did not answer in time",
         KeyNotFoundException or InvalidOperationException or FormatException => "its answer is not that of a WebEtcd member",
-        _ => options.Tls.Describe(error, member).TrimEnd('.'),
+        _ => TlsHints.Describe(error, member).TrimEnd('.'),
     };
 
     /// <summary>Sends the password with the request, since a member without a quorum issues no token.</summary>

@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography;
 using System.Text.Json;
 using WebEtcd.Shared.Connections;
@@ -79,18 +78,16 @@ internal sealed class HealthOptions() : ClientOptions<HealthOptions>("health", U
 }
 
 /// <summary>Reads <c>/health</c> of nodes.</summary>
-/// <exception cref="IOException">A file of the options cannot be read.</exception>
-/// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
 internal sealed class HealthClient(HealthOptions options)
 {
-    private readonly SslClientAuthenticationOptions _tls = options.Tls.Read();
-
     /// <summary>Returns why a node is not healthy; null for a healthy node.</summary>
+    /// <exception cref="IOException">A file of the options cannot be read.</exception>
+    /// <exception cref="CryptographicException">A file holds no certificate or key.</exception>
     public async Task<string?> FindProblemAsync(Uri endpoint)
     {
         // Uses no proxy, since a proxy could answer in place of the node.
-        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = _tls };
-        using var http = new HttpClient(handler) { BaseAddress = handler.ConnectTo(endpoint), Timeout = options.Timeout };
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, SslOptions = options.Tls.Read() };
+        using var http = new HttpClient(options.Tls.AddHints(handler)) { BaseAddress = handler.ConnectTo(endpoint), Timeout = options.Timeout };
         try
         {
             using HttpResponseMessage answer = await http.GetAsync(new Uri("/health", UriKind.Relative));
@@ -103,7 +100,7 @@ internal sealed class HealthClient(HealthOptions options)
         }
         catch (HttpRequestException error)
         {
-            return options.Tls.Describe(error, endpoint);
+            return TlsHints.Describe(error, endpoint);
         }
     }
 

@@ -22,7 +22,7 @@ internal class MemberRemote : IDisposable
     {
         SocketsHttpHandler handler = HttpHandlers.Create(tls.Read());
         handler.ConnectTimeout = ConnectTimeout;
-        Http = new HttpClient(handler) { BaseAddress = handler.ConnectTo(endpoint), Timeout = Timeout.InfiniteTimeSpan };
+        Http = new HttpClient(tls.AddHints(handler)) { BaseAddress = handler.ConnectTo(endpoint), Timeout = Timeout.InfiniteTimeSpan };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd(userAgent);
     }
 

@@ -52,7 +52,7 @@ internal static class NotifyTestCommand
             when (error is HttpRequestException or IOException or UnauthorizedAccessException or JsonException or CryptographicException)
         {
             // With a status, the member has explained the failure. A hint about its own certificate would mislead.
-            return (false, error is HttpRequestException { StatusCode: not null } ? error.Message : tls.Describe(error, endpoint));
+            return (false, error is HttpRequestException { StatusCode: not null } ? error.Message : TlsHints.Describe(error, endpoint));
         }
     }
 

@@ -88,7 +88,7 @@ internal static class TakeOverCommand
     private static string DescribeInterruption(Exception error, TakeOverOptions options, bool hasBegun, CancellationToken cancellation) =>
         cancellation.IsCancellationRequested ? "interrupted"
         : hasBegun && error is not HttpRequestException { StatusCode: not null } ? "the member that reported the steps stopped answering"
-        : options.Tls.Describe(error, options.Members[^1]);
+        : TlsHints.Describe(error, options.Members[^1]);
 
     private static bool IsFailure(Exception error) => error is HttpRequestException or IOException or UnauthorizedAccessException or OperationCanceledException or JsonException or CryptographicException;
 

@@ -7,8 +7,12 @@ namespace WebEtcd.Cli;
 /// <summary>Errors of TLS do not name the flags that help. All commands add them in the same way.</summary>
 internal static class TlsHints
 {
+    /// <summary>Lets <see cref="Describe"/> recognize a member that refuses the client's certificate.</summary>
+    public static HttpMessageHandler AddHints(this ClientTls tls, SocketsHttpHandler transport) =>
+        new CertificateRefusalHandler(transport, tls.CertificateFile, "name it with --cert and --key-file");
+
     /// <summary>Describes a failed call, with a hint if TLS may be the cause.</summary>
-    public static string Describe(this ClientTls tls, Exception error, Uri member)
+    public static string Describe(Exception error, Uri member)
     {
         string text = ErrorText.Of(error);
         if (UrlText.IsSocket(member))
@@ -17,24 +21,22 @@ internal static class TlsHints
             text = text.Replace(" (localhost:80)", "", StringComparison.Ordinal).Replace(" (localhost:443)", "", StringComparison.Ordinal);
         }
 
-        return FindHint(tls, error, text, member) is { } hint ? $"{text.TrimEnd('.')}. {hint}" : text;
+        string? hint = CertificateRefusalHandler.FindHint(error) ?? FindHint(error, text, member);
+        return hint is null ? text : $"{text.TrimEnd('.')}. {hint}";
     }
 
-    private static string? FindHint(ClientTls tls, Exception error, string text, Uri member)
+    private static string? FindHint(Exception error, string text, Uri member)
     {
         if (error is not HttpRequestException { StatusCode: null } failure)
         {
             return null;
         }
 
-        // With TLS 1.3, a member that refuses a client closes the connection only after the client has finished its handshake.
         bool wasClosed = failure.HttpRequestError == HttpRequestError.ResponseEnded
             || failure.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown };
         if (wasClosed)
         {
-            return !UrlText.IsEncrypted(member) ? "If the member uses TLS, write https:// in its address."
-                : tls.CertificateFile is null ? "The member may require a client certificate: name it with --cert and --key-file."
-                : $"The member may have refused the certificate {tls.CertificateFile}: its log has the reason.";
+            return UrlText.IsEncrypted(member) ? null : "If the member uses TLS, write https:// in its address.";
         }
 
         if (failure.GetBaseException() is WrongHostException)

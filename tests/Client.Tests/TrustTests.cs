@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using Microsoft.Extensions.Logging;
 using WebEtcd.Testing;
 using WebEtcd.Testing.Tls;
 
@@ -9,6 +11,24 @@ namespace WebEtcd.Client.Tests;
 public sealed class TrustTests
 {
     public static TheoryData<string> Cases => [.. TrustCase.Names];
+
+    public static TheoryData<Closing, SslProtocols, bool> Closings => [.. ClosingPort.Cases];
+
+    [Theory]
+    [MemberData(nameof(Closings))]
+    public async Task A_write_and_a_watch_name_the_certificate_only_for_a_member_that_refuses(Closing closing, SslProtocols protocol, bool hasCertificate)
+    {
+        await using var port = new ClosingPort(closing, protocol);
+        string hint = hasCertificate ? $"{port.CertificateFile}: its log" : "CertFile and KeyFile. Its log";
+        string[] reports =
+        [
+            await ReportAsync(port, hasCertificate, (etcd, end) => etcd.PutAsync("a", "1", end)),
+            await ReportAsync(port, hasCertificate, (etcd, end) =>
+                etcd.WatchAsync(EtcdRange.All, new EtcdWatchOptions { FromRevision = 1 }, end).FirstAsync(end).AsTask()),
+        ];
+
+        Assert.All(reports, report => Assert.Equal(closing == Closing.RefusesCertificate, report.Contains(hint, StringComparison.Ordinal)));
+    }
 
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
@@ -36,6 +56,29 @@ public sealed class TrustTests
         EtcdClientOptions options = new() { CertFile = trust.AuthorityFile, KeyFile = trust.KeyFile };
         string message = Assert.Throws<ArgumentException>(() => new EtcdClient(options)).Message;
         Assert.Contains($"{trust.KeyFile} cannot be read: the key does not belong to the certificate", message, StringComparison.Ordinal);
+    }
+
+    /// <summary>Returns what the client logs or throws when a call first fails.</summary>
+    private static async Task<string> ReportAsync(ClosingPort port, bool hasCertificate, Func<EtcdClient, CancellationToken, Task> start)
+    {
+        using CapturedLogs logs = new();
+        using ILoggerFactory loggers = LoggerFactory.Create(builder => builder.AddProvider(logs).SetMinimumLevel(LogLevel.Debug));
+        await using EtcdClient etcd = new(new EtcdClientOptions
+        {
+            Endpoints = port.Url,
+            CaFile = port.AuthorityFile,
+            CertFile = hasCertificate ? port.CertificateFile : null,
+            KeyFile = hasCertificate ? port.KeyFile : null,
+            CallTimeout = Patience.Long,
+            LoggerFactory = loggers,
+            ConfigureTransport = handler => handler.ConnectTimeout = Patience.Long,
+        });
+        using CancellationTokenSource end = new();
+        Task call = start(etcd, end.Token);
+        await Patience.UntilAsync(() => call.IsCompleted || logs.Lines.Count > 2);
+        await end.CancelAsync();
+        Exception error = await Assert.ThrowsAnyAsync<Exception>(() => call);
+        return string.Join('\n', logs.Lines.Select(line => line.Text).Append(error.Message));
     }
 
     private static async Task<(bool IsAccepted, string Error)> CallAsync(TrustCase trust, string? authorityFile)

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using WebEtcd.Shared.Connections;
 
 namespace WebEtcd.Client.Calls;
 
@@ -73,7 +74,13 @@ internal static class CallFaults
     }
 
     /// <summary>The message of the innermost exception, without the texts that the layers in between add.</summary>
-    public static string Reason(RpcException error) => Causes(error).LastOrDefault()?.Message ?? error.Status.Detail;
+    public static string Reason(RpcException error)
+    {
+        string text = Causes(error).LastOrDefault()?.Message ?? error.Status.Detail;
+        return CertificateRefusalHandler.FindHint(error.Status.DebugException) is { } hint
+            ? $"{text.TrimEnd('.')}. {hint.TrimEnd('.')}"
+            : text;
+    }
 
     private static IEnumerable<Exception> Causes(RpcException error)
     {

@@ -39,7 +39,8 @@ internal static class Transport
         }
     }
 
-    private static SocketsHttpHandler CreateHandler(EtcdClientOptions options, X509Certificate2Collection? authorities, SslStreamCertificateContext? certificateContext)
+    private static CertificateRefusalHandler CreateHandler(
+        EtcdClientOptions options, X509Certificate2Collection? authorities, SslStreamCertificateContext? certificateContext)
     {
         SocketsHttpHandler handler = new()
         {
@@ -61,6 +62,6 @@ internal static class Transport
             policy.RevocationMode = handler.SslOptions.CertificateRevocationCheckMode;
         }
 
-        return handler;
+        return new CertificateRefusalHandler(handler, options.CertFile, "set CertFile and KeyFile");
     }
 }

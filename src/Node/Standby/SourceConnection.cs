@@ -176,7 +176,8 @@ internal sealed class SourceConnection(FollowOptions options) : IDisposable
 
         bool isMemberFault = fault.StatusCode is StatusCode.Unavailable or StatusCode.Cancelled or StatusCode.DeadlineExceeded || cause is HttpRequestException or IOException or AuthenticationException || IsNotExecuted(fault);
         string reason = fault.StatusCode == StatusCode.Cancelled && cause is null or OperationCanceledException ? "no answer in time" : cause?.Message ?? fault.Status.Detail;
-        string hint = SourceHints.For(member, reason, cause, options.IsConsole);
+        string hint = CertificateRefusalHandler.FindHint(fault.Status.DebugException)
+            ?? SourceHints.For(member, reason, cause, options.IsConsole);
         if (cause is ObjectDisposedException && hint.Length > 0)
         {
             // The runtime's message names only its own class.
@@ -341,11 +342,11 @@ internal sealed class SourceChannels : IDisposable
     private readonly string[] _files;
     private readonly string _fileContents;
 
-    private SourceChannels(FollowOptions options, SslClientAuthenticationOptions tls)
+    private SourceChannels(FollowOptions options, ClientTls tls)
     {
         _files = [.. new[] { options.TrustedCaFile, options.CertFile, options.KeyFile }.OfType<string>()];
         _fileContents = ReadFiles();
-        Members = [.. options.Endpoints.Select(endpoint => Connect(endpoint, options, tls))];
+        Members = [.. options.Endpoints.Select(endpoint => Connect(endpoint, options, tls.Read()))];
     }
 
     public IReadOnlyList<SourceMember> Members { get; }
@@ -364,7 +365,8 @@ internal sealed class SourceChannels : IDisposable
             UseProxy = false,
             SslOptions = tls,
         };
-        HttpMessageHandler calls = options.IsConsole ? new ConsoleCallFilter(handler, options.ForwardsWrites) : handler;
+        var hinting = new CertificateRefusalHandler(handler, options.CertFile, SourceHints.CertificateStep(options.IsConsole));
+        HttpMessageHandler calls = options.IsConsole ? new ConsoleCallFilter(hinting, options.ForwardsWrites) : hinting;
         Uri address = handler.ConnectTo(endpoint);
         var http = new HttpClient(calls) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxPageBytes };
 
@@ -380,7 +382,7 @@ internal sealed class SourceChannels : IDisposable
     public static SourceChannels Open(FollowOptions options)
     {
         var tls = new ClientTls(options.TrustedCaFile, options.CertFile, options.KeyFile) { SkipsVerification = options.SkipsVerification };
-        return new SourceChannels(options, tls.Read());
+        return new SourceChannels(options, tls);
     }
 
     /// <summary>Whether a certificate or key has been renewed.</summary>

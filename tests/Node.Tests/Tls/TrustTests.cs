@@ -95,7 +95,7 @@ public sealed class TrustTests : IDisposable
         (bool isAccepted, Exception error) = await RequestAsync(trust, new ClientTls(trust.AuthorityFile).Read(), "other.example");
         Assert.False(isAccepted);
         Assert.Contains("it is not for other.example", ErrorText.Of(error), StringComparison.Ordinal);
-        string described = new ClientTls().Describe(error, new Uri("https://other.example"));
+        string described = TlsHints.Describe(error, new Uri("https://other.example"));
         Assert.EndsWith("--tls-extra-names.", described, StringComparison.Ordinal);
     }
 
