@@ -30,6 +30,9 @@ internal sealed partial class RevisionCopier(
     private readonly LeaseCopier _leases = new(source, cluster);
     private readonly LargeValuePause _largeValue = new(source, cluster);
 
+    /// <summary>For a console, which shows a cluster and never serves in its place.</summary>
+    public bool AcceptsFencedSource { get; init; }
+
     /// <summary>Copies until the call is cancelled.</summary>
     /// <exception cref="FollowSourceException">The source does not answer, or the memory is full.</exception>
     /// <exception cref="EtcdException">This member does not lead any more, or its quorum is lost.</exception>
@@ -83,6 +86,11 @@ internal sealed partial class RevisionCopier(
 
         long revision = cluster.Revision;
         bool isEmpty = revision == CopyCluster.RevisionOfNewStore;
+        if (isEmpty && state.IsFenced && !AcceptsFencedSource)
+        {
+            throw new FollowSourceException(StandbyRefusal.OfFencedSource(source.Name));
+        }
+
         if (!isEmpty && (revision > state.Revision || await check.TryCompareAsync(revision, cancellation) is not { AreEqual: true }))
         {
             throw new FollowSourceException(StandbyRefusal.OfOtherHistory(source.Name, hasKeys));

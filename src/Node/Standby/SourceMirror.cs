@@ -29,7 +29,10 @@ internal sealed class SourceMirror : BackgroundService
         var guard = new HistoryGuard(source, cluster, check, logger);
         var schedule = new ComparisonSchedule(interval: TimeSpan.Zero, cluster.Time);
         _auditor = new HistoryAuditor(source, cluster, check, guard, schedule, progress, logger);
-        _copier = new RevisionCopier(source, new BackupsWithoutUsers(backups), cluster, check, guard, users: null, progress, logger);
+        _copier = new RevisionCopier(source, new BackupsWithoutUsers(backups), cluster, check, guard, users: null, progress, logger)
+        {
+            AcceptsFencedSource = true,
+        };
         _retries = new FollowRetries(source, cluster, progress, logger);
     }
 

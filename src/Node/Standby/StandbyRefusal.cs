@@ -17,6 +17,13 @@ internal static class StandbyRefusal
         $"This cluster has {(hasKeys ? "keys" : "revisions")} that {source} does not have.{Separator}"
         + RecoverySteps.StartStandbyAgain(hasKeys, "start them again");
 
+    public static string OfFencedSource(string source) =>
+        $"{source} is fenced: another cluster has taken over from it, so its data may be outdated.{Separator}"
+        + "Choose one of three ways. (1) Set --follow to the cluster that took over. "
+        + "(2) If that cluster is lost, restore its backups, and remove --follow. "
+        + "(3) To go back to the data from before the takeover, run 'etcdctl alarm disarm' against the source, "
+        + "but only after the cluster that took over is stopped for good.";
+
     /// <summary>The next step is null for any other problem.</summary>
     public static (string Cause, string? NextStep) Split(string problem) =>
         problem.Split(Separator, 2) is [{ } cause, { } nextStep] ? (cause, nextStep) : (problem, null);

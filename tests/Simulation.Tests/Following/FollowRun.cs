@@ -121,6 +121,22 @@ internal sealed class FollowRun : IDisposable
         CompareHashes();
     }
 
+    /// <summary>Runs without faults: an empty cluster follows a source from which another cluster has taken over.</summary>
+    public void RunWithFencedSource()
+    {
+        Source.HasFaults = false;
+        Source.Put();
+        Source.SetFence(isFenced: true);
+        _world.Found();
+        _world.RunUntil(() => _world.Leader is { } leader && _services[leader].Current.Problem?.Contains("is fenced", StringComparison.Ordinal) == true);
+        _world.RunFor(30 * WorldSettings.Second);
+        Require(_world.Members.Values.All(member => member.Life?.State.Follow.State is null), "a fenced source is copied");
+
+        Source.SetFence(isFenced: false);
+        _world.RunUntil(IsSettled);
+        CompareHashes();
+    }
+
     public void Dispose()
     {
         Environment.ExitCode = 0;

@@ -43,6 +43,15 @@ public sealed class FollowTests(ITestOutputHelper output)
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
+    public void A_fenced_source_is_copied_only_after_it_is_disarmed()
+    {
+        using var run = new FollowRun(seed: 1, settings: WorldSettings.Quiet(founders: 3));
+        run.RunWithFencedSource();
+        Assert.Equal(3, run.ComparedMembers);
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public void Revisions_that_do_not_fit_into_memory_are_taken_from_backups()
     {
         List<long> refused = [];
