@@ -156,6 +156,12 @@ internal static class Recovery
             storage.Append(hardState, [], sync: true);
         }
 
+        // Also at a later start, since a crash may have followed the first entries.
+        if (entries.Count > 0)
+        {
+            storage.RequireEntriesFromNowOn();
+        }
+
         ConfState members = MembershipEntry.ConfStateOf(stateMachine);
         var log = new EntryStore(recovered.LogStartIndex, recovered.LogStartTerm, members, BufferPool.OfProcess);
         log.Write(entries);

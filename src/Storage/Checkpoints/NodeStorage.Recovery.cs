@@ -42,8 +42,23 @@ public sealed partial class NodeStorage
             _revisions.Current.Revisions.DeleteKeptFiles();
         }
 
+        if (_meta.Current is { HasHadEntries: true } meta)
+        {
+            _meta.Write(meta with { HasHadEntries = false });
+        }
+
         PrepareForWrites(_revisions.Current.Number);
         _unacceptedLoss = null;
+    }
+
+    /// <summary>Makes later starts refuse a log without records. Call it during a start, once the log has durable entries.</summary>
+    public void RequireEntriesFromNowOn()
+    {
+        RequireWritable();
+        if (_meta.Current is { HasHadEntries: false, CheckpointIndex: null } meta)
+        {
+            _meta.Write(meta with { HasHadEntries = true });
+        }
     }
 
     /// <summary>Loads the checkpoint into a new state machine on <see cref="Revisions"/>.</summary>

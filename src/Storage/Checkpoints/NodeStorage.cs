@@ -93,8 +93,9 @@ public sealed partial class NodeStorage : IDisposable
             var limit = new ReplayLimit(checkpoint?.AppliedIndex ?? 0, options.LogMemoryBytes);
             _log = WriteAheadLog.Read(_segments, _logStart, limit, new SyncLatency(observer, options.SlowSync, time), out LoadedLog loaded);
             OpeningRules.RequireFittingMeta(disk, layout, _meta, checkpoint, _log.LastIndex);
-            bool hasLooseRecords = checkpoint is null && disk.DirectoryExists(store) && disk.List(store).Any(RevisionDevice.IsLogFile);
-            var end = LogEnd.Find(_segments, _logStart, isInFirstStore: storeNumber == 1, hasLooseRecords, _log.Scan);
+            bool hasHadEntries = checkpoint is null
+                && (meta?.HasHadEntries == true || (disk.DirectoryExists(store) && disk.List(store).Any(RevisionDevice.IsLogFile)));
+            var end = LogEnd.Find(_segments, _logStart, isInFirstStore: storeNumber == 1, hasHadEntries, _log.Scan);
             string lastFile = _segments.PathOf(Geometry.PageOf(_log.TailAddress));
             Recovered = RecoveredState.Of(meta?.Identity, checkpoint, _log.HardState, loaded, end, lastFile);
             _unacceptedLoss = Recovered.LogLoss;

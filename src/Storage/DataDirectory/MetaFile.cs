@@ -247,6 +247,7 @@ internal sealed class MetaFile : IDisposable
 /// 16 u64 generation   24 u64 cluster id   32 u64 member id
 /// 40 i64 log address   48 u32 crc before it   52 u8 page bits, u8 segment bits, u8 store segment bits, u8 has checkpoint
 /// 56 u64 lsn there   64 term, vote, commit before it (3 u64)   88 u64 start index   96 u64 start term   104 u64 checkpoint index   112 u8 store page bits
+/// 113 u8 has had entries
 /// </code>
 /// </summary>
 internal sealed record MetaRecord(
@@ -262,6 +263,9 @@ internal sealed record MetaRecord(
     internal const int Bytes = 256;
     internal const uint FormatVersion = 1;
     private const uint Magic = 0x314D4557;
+
+    /// <summary>Whether the log has had durable entries. Before the first checkpoint, nothing else shows that they are missing.</summary>
+    internal bool HasHadEntries { get; init; }
 
     internal byte[] Encode()
     {
@@ -285,6 +289,7 @@ internal sealed record MetaRecord(
         BinaryPrimitives.WriteUInt64LittleEndian(to[96..], LogStart.Term);
         BinaryPrimitives.WriteUInt64LittleEndian(to[104..], CheckpointIndex ?? 0);
         to[112] = (byte)StorePageBits;
+        to[113] = HasHadEntries ? (byte)1 : (byte)0;
         BinaryPrimitives.WriteUInt32LittleEndian(to, Crc32C.Compute(to[4..]));
         return bytes;
     }
@@ -315,7 +320,10 @@ internal sealed record MetaRecord(
             BinaryPrimitives.ReadInt32LittleEndian(from[12..]),
             from[112],
             from[54],
-            from[55] == 0 ? null : BinaryPrimitives.ReadUInt64LittleEndian(from[104..]));
+            from[55] == 0 ? null : BinaryPrimitives.ReadUInt64LittleEndian(from[104..]))
+        {
+            HasHadEntries = from[113] != 0,
+        };
     }
 }
 

@@ -21,8 +21,11 @@ internal enum LogEndState
 internal readonly record struct LogEndFacts(
     WalStart Start, WalGeometry Geometry, bool IsInFirstStore, WalScanResult Scan, bool HasBytesBeforeStart, bool EndsWithinRecords)
 {
-    /// <summary>Whether the store has records but no checkpoint. A member has synced its first term before it applies an entry.</summary>
-    internal bool HasLooseRecords { get; init; }
+    /// <summary>
+    /// Whether there is no checkpoint, and META or records in the store show that the log had entries. A member has synced its first
+    /// term before it applies an entry.
+    /// </summary>
+    internal bool HasHadEntries { get; init; }
 
     internal LogEndState State => this switch
     {
@@ -38,7 +41,7 @@ internal readonly record struct LogEndFacts(
     /// </summary>
     private bool MustHaveRecords => Start.Position.NextLsn > 1
         ? Geometry.OffsetInPage(Start.Position.Address) > 0 && !HasBytesBeforeStart
-        : HasLooseRecords || (Start.Index > 0 && IsInFirstStore);
+        : HasHadEntries || (Start.Index > 0 && IsInFirstStore);
 }
 
 /// <summary>How a log ended when it was read. Finding that out changes no file.</summary>
@@ -46,7 +49,7 @@ internal readonly record struct LogEndFacts(
 /// <param name="Loss">Names the file of which acknowledged records may be missing; null if there is none.</param>
 internal sealed record LogEnd(DiscardedLogEnd? Discarded, StorageException? Loss)
 {
-    internal static LogEnd Find(WalSegments segments, WalStart start, bool isInFirstStore, bool hasLooseRecords, WalScanResult scan)
+    internal static LogEnd Find(WalSegments segments, WalStart start, bool isInFirstStore, bool hasHadEntries, WalScanResult scan)
     {
         WalGeometry geometry = segments.Geometry;
         long begin = start.Position.Address;
@@ -58,7 +61,7 @@ internal sealed record LogEnd(DiscardedLogEnd? Discarded, StorageException? Loss
         segments.Read(geometry.SegmentOf(begin - 1), geometry.OffsetInSegment(begin - 1), before);
         var facts = new LogEndFacts(start, geometry, isInFirstStore, scan, before[0] != 0, last is not null && EndsWithinRecords(last, geometry, scan))
         {
-            HasLooseRecords = hasLooseRecords,
+            HasHadEntries = hasHadEntries,
         };
         string PathAt(long address) => segments.PathOf(geometry.PageOf(address));
         return facts.State switch

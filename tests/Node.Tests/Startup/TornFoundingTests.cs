@@ -4,6 +4,7 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Raft;
 using WebEtcd.StateMachine;
+using WebEtcd.Storage;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Testing.Disk;
 using WebEtcd.Testing.State;
@@ -55,6 +56,46 @@ public sealed class TornFoundingTests
 
         Assert.Equal(0UL, RecoverLog(ClusterStart.Found(_options) with { Founders = [] }, storage).LastIndex);
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_founder_without_a_checkpoint_refuses_a_missing_log_until_that_is_accepted(bool hasCrashedAfterBatch)
+    {
+        var start = ClusterStart.Found(_options);
+        WriteIncompleteBatch(survivingEntries: hasCrashedAfterBatch ? 3 : 0, commit: Founders);
+        using (NodeStorage storage = Open())
+        {
+            RecoverLog(start, storage);
+        }
+
+        DeleteLog();
+        using (NodeStorage storage = Open())
+        {
+            Assert.Contains("--force-new-cluster", Assert.Throws<StorageException>(() => RecoverLog(start, storage)).Message, StringComparison.Ordinal);
+            storage.AcceptLogLoss();
+        }
+
+        using NodeStorage accepted = Open();
+        Assert.Null(accepted.Recovered.LogLoss);
+    }
+
+    [Fact]
+    public void A_member_that_has_never_had_an_entry_needs_no_log()
+    {
+        var start = ClusterStart.Found(_options);
+        using (NodeStorage storage = Open())
+        {
+            storage.Bootstrap(start.Identity);
+            RecoverLog(start with { Founders = [] }, storage);
+        }
+
+        DeleteLog();
+        using NodeStorage again = Open();
+        Assert.Null(again.Recovered.LogLoss);
+    }
+
+    private void DeleteLog() => Array.ForEach(_disk.Named("raft.wal."), log => _disk.Put(log, null));
 
     private static EntryStore RecoverLog(ClusterStart start, NodeStorage storage)
     {
