@@ -25,16 +25,20 @@ public sealed class TermTable
 
     /// <summary>Whether another member has a row that this table lacks, although it covers that index. Any thread may call it.</summary>
     /// <param name="appliedIndex">Read before this call.</param>
-    public bool Contradicts(TermMark theirs, ulong appliedIndex)
+    public bool Contradicts(TermMark theirs, ulong appliedIndex) => MarkAt(theirs.Index, appliedIndex) is { Index: > 0 } own && own != theirs;
+
+    /// <summary>The last row at or before an index; its index is 0 if the table does not cover that index. Any thread may call it.</summary>
+    /// <param name="appliedIndex">Read before this call.</param>
+    public TermMark MarkAt(ulong index, ulong appliedIndex)
     {
         TermRow[] rows = _rows;
         int place = rows.Length - 1;
-        while (place >= 0 && rows[place].Index > theirs.Index)
+        while (place >= 0 && rows[place].Index > index)
         {
             place--;
         }
 
-        return theirs.Index <= appliedIndex && place >= 0 && MarkOf(rows[place]) != theirs;
+        return index <= appliedIndex && place >= 0 ? MarkOf(rows[place]) : default;
     }
 
     /// <summary>

@@ -130,7 +130,7 @@ internal sealed class DamageAdvice(NodeOptions options) : IFindingSource
                 string Advise(string loss, params string[] source) =>
                     $"This is the only member. {found} {loss}{RestoreSteps(memberId, [.. source, .. access])}";
 
-                return backups.IsContinuous && own.Chain is { } chain
+                return backups.IsContinuous && own.Chain is { } chain && !own.NewerThanChain.Select(opened.AddressOf).Contains(backup)
                     ? Advise("The restore also applies the changes that were saved since.", place, "--chain", chain.Name, "--at", "latest")
                     : Advise("A restore loses the writes since that backup.", backup);
             }

@@ -148,14 +148,29 @@ internal sealed partial class MemberStart(NodeOptions options, JoinSettings sett
     /// <summary>The step "predecessor", by <see cref="PredecessorRules"/>. A process that may still join a cluster is checked in "join".</summary>
     private async Task RefuseEmptyStoreBesideBackupsAsync()
     {
-        if (PredecessorRules.IsChecked(options)
-            && IsEmpty()
-            && PredecessorRules.WouldRunAlone(options, hasRunAlone: ReadLoneMember() is not null)
-            && await _predecessors.FindObstacleAsync() is { } reason)
+        if (!PredecessorRules.IsChecked(options) || !IsEmpty())
+        {
+            return;
+        }
+
+        bool runsAlone = PredecessorRules.WouldRunAlone(options, hasRunAlone: ReadLoneMember() is not null);
+        if ((runsAlone || !options.Join.IsOn)
+            && await _predecessors.FindObstacleAsync() is { } reason
+            && (runsAlone || !await IsVouchedForAsync()))
         {
             CloseDirectory();
             throw new IOException($"{reason.Cause} {reason.NextStep}");
         }
+    }
+
+    /// <summary>Asks the other members of --initial-cluster whether the cluster that this process would bootstrap is running.</summary>
+    private async Task<bool> IsVouchedForAsync()
+    {
+        var start = ClusterStart.Found(options);
+        using var timeout = new CancellationTokenSource(JoinTimes.Call, _time);
+        IReadOnlyList<MemberAnswer>[] answers = await Task.WhenAll(
+            start.Peers.SelectMany(peer => peer.Urls).Select(url => environment.Probe.AskAsync(url, timeout.Token)));
+        return answers.SelectMany(atUrl => atUrl).Any(answer => PredecessorRules.Vouches(answer, start.Identity.ClusterId));
     }
 
     /// <summary>A node that has run alone and was never written to counts as empty: each machine would stay a cluster of its own.</summary>

@@ -17,13 +17,17 @@ internal static class PredecessorRules
     public static bool IsChecked(NodeOptions options) =>
         options.Backups.Directory.Length > 0 && !options.Follow.IsOn && !options.Cluster.JoinExisting;
 
-    /// <summary>
-    /// Whether a process without data would be the only member, whatever other processes answer. A static founder of a larger cluster is
-    /// not checked: it may start later than the others, whose backups are there by then.
-    /// </summary>
+    /// <summary>Whether a process without data would be the only member, whatever other processes answer.</summary>
     /// <param name="hasRunAlone">Whether the directory is that of a node that has run alone, and was never written to.</param>
     public static bool WouldRunAlone(NodeOptions options, bool hasRunAlone) => hasRunAlone || (!options.Join.IsOn
         && (options.Cluster.ForceNewCluster || options.Cluster.InitialCluster.All(member => member.Name == options.Member.Name)));
+
+    /// <summary>
+    /// Whether an answer shows that a founder's cluster exists already, so that the founder is late, or is refused as a member that has
+    /// lost its disk. Members get their names through the log, so a founder that still waits for its first quorum lists no name.
+    /// </summary>
+    public static bool Vouches(MemberAnswer answer, ulong clusterId) =>
+        answer.Identity.ClusterId == clusterId && answer.Members.Any(member => member.IsStarted);
 
     /// <summary>Returns the predecessor with the newest note; null if there is none.</summary>
     public static Predecessor? Find(PlaceListing place, string name)
@@ -47,6 +51,8 @@ internal static class PredecessorRules
         BackupOptions backups = options.Backups;
         string[] moment = predecessor.HasChain ? ["--at", "latest"] : [];
         string restore = CommandText.Of(["webetcd", "snapshot", "restore", backups.Directory, .. moment]) + backups.CommandFlags;
+        var flags = new RestoreFlags(options, predecessor.OtherNames);
+        string? logDirectory = options.Storage.WalDir is { } log ? Path.GetFullPath(log) : null;
         string others = predecessor.OtherNames.Count == 0
             ? "Choose"
             : $"If the other members ({string.Join(", ", predecessor.OtherNames)}) still run with their data, replace this member in their cluster, "
@@ -56,8 +62,8 @@ internal static class PredecessorRules
                 + "A new cluster would serve an empty store in its place.",
             $"{others} one of three ways. (1) Mount the original data at {options.Storage.DataDir}, in place of the new member folder. "
                 + "(2) Restore the backups. With the Helm chart, first uninstall the release and delete its volume claims. "
-                + "Otherwise stop this process, move the member folder out of the data directory, and run this command with the member's "
-                + $"--data-dir, --wal-dir, --name, --initial-advertise-peer-urls, and all members in --initial-cluster: {restore}\n"
+                + $"{flags.Explain("state")}Without the chart, stop this process, move the member folder out of the data directory, "
+                + $"and run: {restore} {flags.Of(Path.GetFullPath(options.Storage.DataDir), logDirectory)}\n"
                 + "(3) To begin with an empty store, use another --backup-dir.");
     }
 }

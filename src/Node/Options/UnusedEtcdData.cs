@@ -27,15 +27,23 @@ internal static class UnusedEtcdData
         string[] unused = [.. folders.Distinct().Select(folder => Path.Combine(folder, options.Member.Name + ".etcd")).Where(Directory.Exists)];
         string[] Describe(string effect, string choice) =>
         [
-            .. unused.Select(etcds => ConfigFileAdvice.AddTo(
+            .. unused.Select(etcds =>
                 $"etcd's data directory {etcds} is not used, so its keys, users and passwords do not count: this node {effect} in {own}. "
-                    + "To import them, run etcd on that directory and save a backup with 'etcdctl snapshot save FILE'. "
-                    + $"Then run 'webetcd snapshot restore FILE --data-dir NEW', and start with --data-dir NEW. {choice}",
-                options)),
+                + $"{DescribeImport(options)}\n{ConfigFileAdvice.AddTo(choice, options)}"),
         ];
 
         return Directory.Exists(Path.Combine(workingDirectory, own, "member"))
             ? ([], Describe("keeps its data", "Any --data-dir ends this warning."))
             : (Describe("would have no keys", "For a new cluster beside it, name this node's own directory in --data-dir."), []);
+    }
+
+    private static string DescribeImport(NodeOptions options)
+    {
+        // etcd's own log is in the present --wal-dir.
+        string? logDirectory = options.Storage.WalDir is null ? null : "NEW_WAL";
+        var flags = new RestoreFlags(options, knownOthers: []);
+        return $"To import them, run etcd on that directory and save a backup with 'etcdctl snapshot save FILE'. {flags.Explain("file")}"
+            + $"Run this command, and then start with --data-dir NEW{(logDirectory is null ? "" : $" --wal-dir {logDirectory}")}: "
+            + $"webetcd snapshot restore FILE {flags.Of("NEW", logDirectory)}";
     }
 }

@@ -47,17 +47,23 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
             _unencrypted.OnListed(place.Stamps);
             IReadOnlyList<BackupChain> chains = place.FindChains(Chain, store.Place.Address);
             ChainVerdict verdict = await place.CompareAsync(store.Place, key, chains, cancellation);
-            LatestChoice latest = new RestoreRules().ChooseLatest(place, verdict, founders: null);
-            await ReadAsync(Scope == CheckScope.Latest ? [latest.Chain] : chains, deadline.Token);
+            var rules = new RestoreRules();
+            LatestChoice latest = Chain.Length > 0
+                ? rules.ChooseLatest(place, verdict, founders: null)
+                : rules.ChooseLatestOfAll(place, verdict, founders: null);
+            bool takesFile = latest.Outcome == LatestOutcome.FullBackup;
+            FileVerdict? ofFile = takesFile ? await JudgeBackupAsync(latest.Backups[0].Name, deadline.Token) : null;
+            await ReadAsync(Scope == CheckScope.All ? chains : takesFile ? [] : [latest.Chain], deadline.Token);
             cancellation.ThrowIfCancellationRequested();
             foreach (BackupChain chain in chains)
             {
                 FilesOf(chain).LeaveOutUnchecked(chain, place.CutBackups);
             }
 
-            if (!(_encrypted.Verdicts.HasGoneFiles || _unencrypted.Verdicts.HasGoneFiles) || listing == FileCheck.MaxListings)
+            bool hasGoneFiles = _encrypted.Verdicts.HasGoneFiles || _unencrypted.Verdicts.HasGoneFiles || ofFile?.Kind == Verdict.Gone;
+            if (!hasGoneFiles || listing == FileCheck.MaxListings)
             {
-                return Report(await place.WithKeyCountsAsync(store, key, cancellation), verdict, latest);
+                return Report(await place.WithKeyCountsAsync(store, key, cancellation), verdict, latest, ofFile);
             }
 
             place = await listAsync();
@@ -70,6 +76,20 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         verdicts.Take(MaxNamedFiles).Select(verdict => $"  {label}: {verdict.Problem}");
 
     private FileCheck FilesOf(BackupChain chain) => chain.Last.IsEncrypted ? _encrypted : _unencrypted;
+
+    /// <summary>Returns null if the file was not read before the deadline.</summary>
+    private async Task<FileVerdict?> JudgeBackupAsync(string name, CancellationToken deadline)
+    {
+        try
+        {
+            deadline.ThrowIfCancellationRequested();
+            return await _encrypted.Reader.JudgeBackupAsync(name, start: null, deadline);
+        }
+        catch (OperationCanceledException) when (deadline.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
 
     /// <summary>In the order of their worth. A damaged full backup costs more moments than a damaged piece.</summary>
     private async Task ReadAsync(IEnumerable<BackupChain> chains, CancellationToken deadline)
@@ -95,30 +115,13 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         }
     }
 
-    private ChainReport Report(PlaceListing place, ChainVerdict verdict, LatestChoice latest)
+    /// <param name="ofFile">The verdict on the full backup that <c>--at latest</c> takes; null if it takes none, or that was not read.</param>
+    private ChainReport Report(PlaceListing place, ChainVerdict verdict, LatestChoice latest, FileVerdict? ofFile)
     {
         IReadOnlyList<BackupChain> chains = verdict.Chains;
-        FileCheck files = FilesOf(latest.Chain);
-        RestoreRoute? route = files.RouteToEnd(latest.Chain);
-        string? obstacle = FindObstacle(verdict, latest, route);
-        bool hasDamage = route?.Plan?.Files.Any(file => files.Verdicts.Of(file) is { Problem.Length: > 0 }) == true;
-        string result = obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files {(hasDamage ? "can be used" : "are intact")}";
-        List<string> lines = [$"--at latest: {result}"];
-        if (route is { Kind: RouteKind.Unread })
-        {
-            lines.Add($"  {RouteText.Explain(route, latest.Chain.End.Revision)}");
-        }
-
-        if (latest.Outcome == LatestOutcome.Unclear)
-        {
-            lines.AddRange(new RestoreRequest().ChoicesOf(verdict).Select(static choice => $"  {PlaceText.FlagsOf(choice)}"));
-        }
-
-        if (RestoreRules.FindNewerBackup(place, latest.Chain) is { } newer)
-        {
-            lines.Add($"  the full backup {newer} is newer");
-        }
-
+        bool takesFile = latest.Outcome == LatestOutcome.FullBackup;
+        List<string> lines = [];
+        string? obstacle = takesFile ? DescribeLatestFile(latest, ofFile, lines) : DescribeLatestChain(place, verdict, latest, lines);
         List<ChainReport> reports = [];
         foreach (BackupChain chain in chains)
         {
@@ -152,7 +155,52 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         string cause = latest.Outcome == LatestOutcome.Incomplete && ofChains is not null ? $"; {ofChains}" : "";
         string? ofSizes = Scope == CheckScope.All && cut.Length > 0 ? $"the size of the full backup {cut[^1]} has changed" : null;
         string? failure = obstacle is null ? ofChains ?? ofSizes ?? FindFailureOfNotes(place) : $"--at latest {obstacle}{cause}";
-        return new ChainReport(string.Join('\n', lines), reports.Exists(static report => report.IsRestorable), failure);
+        bool isRestorable = (takesFile && ofFile?.IsLost != true) || reports.Exists(static report => report.IsRestorable);
+        return new ChainReport(string.Join('\n', lines), isRestorable, failure);
+    }
+
+    /// <inheritdoc cref="DescribeLatestChain"/>
+    private static string? DescribeLatestFile(LatestChoice latest, FileVerdict? verdict, List<string> lines)
+    {
+        NewerBackup backup = latest.Backups[0];
+        string file = $"the full backup {backup.Name}";
+        string? obstacle = verdict?.Kind switch
+        {
+            Verdict.Intact => null,
+            null => $"takes {file}, which was not checked",
+            Verdict.NotRead => $"fails for now, since {file} could not be read; try again",
+            _ => $"fails, since {file} cannot be used",
+        };
+        lines.Add($"--at latest: {obstacle ?? $"{file} at revision {backup.Note.Revision}; it is intact"}");
+        lines.Add($"  that file is newer than the end of chain {latest.Chain.Name}. {verdict?.Problem}".TrimEnd());
+        return obstacle;
+    }
+
+    /// <summary>Adds the lines on <c>--at latest</c>, and returns why it fails or may fail; null if it works.</summary>
+    private string? DescribeLatestChain(PlaceListing place, ChainVerdict verdict, LatestChoice latest, List<string> lines)
+    {
+        FileCheck files = FilesOf(latest.Chain);
+        RestoreRoute? route = files.RouteToEnd(latest.Chain);
+        string? obstacle = FindObstacle(verdict, latest, route);
+        bool hasDamage = route?.Plan?.Files.Any(file => files.Verdicts.Of(file) is { Problem.Length: > 0 }) == true;
+        string result = obstacle ?? $"chain {latest.Chain.Name} at {latest.Chain.End}; its files {(hasDamage ? "can be used" : "are intact")}";
+        lines.Add($"--at latest: {result}");
+        if (route is { Kind: RouteKind.Unread })
+        {
+            lines.Add($"  {RouteText.Explain(route, latest.Chain.End.Revision)}");
+        }
+
+        if (latest.Outcome is LatestOutcome.Unclear or LatestOutcome.DisputedBackup)
+        {
+            lines.AddRange(new RestoreRequest().ChoicesOf(latest, verdict, store.Place).Select(static choice => $"  {PlaceText.FlagsOf(choice)}"));
+        }
+
+        if (RestoreRules.FindNewerBackup(place, latest.Chain) is { } newer)
+        {
+            lines.Add($"  the full backup {newer} is newer");
+        }
+
+        return obstacle;
     }
 
     /// <summary>A rule of a bucket may archive old notes, which is no failure.</summary>
@@ -169,6 +217,7 @@ internal sealed class ChainCheck(ChainStore store, BackupKey? key, TimeSpan maxT
         return (latest.Outcome, route?.Kind) switch
         {
             (LatestOutcome.Unclear, _) => "needs --chain, since several clusters have saved changes here",
+            (LatestOutcome.DisputedBackup, _) => "needs --chain or a file, since a newer full backup may be of another timeline",
             (LatestOutcome.UnreadNote, _) => "needs --chain for now, since a backup note could not be read; try again",
             (LatestOutcome.Incomplete, _) => "fails, since a file is missing",
             (LatestOutcome.Forked, _) => $"fails, since {ChoiceText.Explain(verdict.Fork!, store)}",

@@ -1,4 +1,3 @@
-using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
 
@@ -41,15 +40,8 @@ internal static class FolderRules
             [.. ofRivals.Prepend(backup).Except(place.CutBackups)]);
     }
 
-    /// <summary>Within one cluster the index decides, since a change of users or leases adds no revision. Otherwise only the times can.</summary>
-    private static bool HasChangesAfter(PlaceListing place, BackupChain chain, string backup)
-    {
-        ulong? index = chain.Files.FirstOrDefault(file => file.Backup == backup)?.To.Index
-            ?? place.ClusterOf(chain)?.Notes.LastOrDefault(note => note.Backup == backup)?.Index;
-        return index is not null
-            ? chain.End.Index > index
-            : chain.End.Revision > 1 && !(chain.End.Time < BackupName.FindTime(backup));
-    }
+    public static bool HasChangesAfter(PlaceListing place, BackupChain chain, string backup) =>
+        place.Ranking.Compare(backup, chain) is { Age: BackupAge.Older } or { Evidence: RankEvidence.Branch };
 
     /// <summary>A file without a note, such as one of <c>etcdctl snapshot save</c>, is taken for one of the cluster that wrote last.</summary>
     private static SavedCluster[] FindRivals(PlaceListing place, string backup)

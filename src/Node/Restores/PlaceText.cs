@@ -102,8 +102,8 @@ internal static class PlaceText
     public static string ListChoices(IEnumerable<string> commands) =>
         string.Join('\n', commands.Select(static command => $"  {command}").Prepend("The choices:"));
 
-    /// <summary>The flags that select a state in every command.</summary>
-    public static string FlagsOf(RestoreRequest request) => $"--chain {request.Chain} --at {request.At!.Argument}";
+    /// <summary>The file or the flags that select a state in every command.</summary>
+    public static string FlagsOf(RestoreRequest request) => request.File ?? $"--chain {request.Chain} --at {request.At!.Argument}";
 
     public static string CountOf(long count, string noun) => FormattableString.Invariant($"{count} {noun}{(count == 1 ? "" : "s")}");
 

@@ -1,3 +1,4 @@
+using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Node.Options;
 using WebEtcd.Shared.Protos.Backups;
@@ -13,11 +14,21 @@ internal sealed record RestoreRequest(RestoreMoment? At = null, string Chain = "
 {
     public bool SkipsHashCheck { get; init; }
 
+    /// <summary>The address of a full backup that a printed command names in place of its folder; null for the user's own source.</summary>
+    public string? File { get; init; }
+
     /// <summary>The file with root's new password; null to keep the password of the backup.</summary>
     public RootPassword? RootPassword { get; init; }
 
+    /// <summary>This request for a full backup as it is.</summary>
+    public RestoreRequest ForFile(string address) => this with { File = address, At = null, Chain = "" };
+
+    /// <summary>This request for the newer full backups, and then for the chains, between which a person must choose.</summary>
+    public IEnumerable<RestoreRequest> ChoicesOf(LatestChoice latest, ChainVerdict verdict, IBackupPlace place) =>
+        latest.Backups.Select(backup => ForFile(place.AddressOf(backup.Name))).Concat(ChoicesOf(verdict));
+
     /// <summary>This request for the last moment of each chain between which a person must choose.</summary>
-    public IEnumerable<RestoreRequest> ChoicesOf(ChainVerdict verdict) => verdict.Rivals.Prepend(verdict.Newest)
+    private IEnumerable<RestoreRequest> ChoicesOf(ChainVerdict verdict) => verdict.Rivals.Prepend(verdict.Newest)
         .Select(chain => this with { Chain = chain.Name, At = RestoreMoment.LastOf(chain) })
         .Where(static choice => choice.At is not null);
 }

@@ -100,7 +100,7 @@ internal static class RestoreText
             ("root-password-file", request.RootPassword?.File),
         ];
         string[] switches = request.SkipsHashCheck ? ["--skip-hash-check"] : [];
-        return ["webetcd", "snapshot", options.Action, source, .. switches, .. WordsOf(flags)];
+        return ["webetcd", "snapshot", options.Action, request.File ?? source, .. switches, .. WordsOf(flags)];
     }
 
     private static IEnumerable<string> WordsOf(IGrouping<string, InitialMember> member, NodeOptions node)

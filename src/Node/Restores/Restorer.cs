@@ -61,7 +61,16 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                 }
 
                 ChainVerdict verdict = await content.CompareAsync(place, key, chains, cancellation);
-                CoveredPeriod period = ChooseLatest(content, verdict, request, request.Chain.Length > 0 ? null : FoundersOf(target)).Periods[^1];
+                LatestChoice latest = request.Chain.Length > 0
+                    ? Rules.ChooseLatest(content, verdict, founders: null)
+                    : Rules.ChooseLatestOfAll(content, verdict, FoundersOf(target));
+                ExplainOrRefuse(content, verdict, latest, request);
+                if (latest.Outcome == LatestOutcome.FullBackup)
+                {
+                    return await RestoreNewerBackupAsync(content, latest, reading, request, target, cancellation);
+                }
+
+                CoveredPeriod period = latest.Chain.Periods[^1];
                 RestoreRequest exact = request with { At = new RestoreMoment(period.End.Revision) { Index = period.End.Index } };
                 return await RestoreAsync(content, RestorePlan.ToEndOf(period), reading, period.End.TimeMs, exact, target, cancellation);
             }
@@ -97,13 +106,7 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             content = PlaceListing.Empty with { UnusableNotes = [new FileVerdict(Verdict.NotRead, place.Address, error.Message)] };
         }
 
-        var backup = new BackupReader(file);
-        var state = new RestoredState(file.Path, backup.Tables(), backup.History(RestoredState.RaftIndex), backup.Origins())
-        {
-            TimeMs = BackupName.FindTime(name)?.ToUnixTimeMilliseconds() ?? 0,
-        };
-        ExplainNames(backup);
-        return await WriteAsync(content, content.ChainOf(name), name, BeforeWriting(state, file.Length), request, target);
+        return await WriteBackupAsync(content, name, file, request, target);
     }
 
     private static Founders FoundersOf(RestoreTarget target)
@@ -112,17 +115,52 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
         return new Founders([.. start.Founders.Select(static founder => founder.Id)], start.Identity.MemberId);
     }
 
-    private BackupChain ChooseLatest(PlaceListing content, ChainVerdict verdict, RestoreRequest request, Founders? founders)
+    private Task<RestoreResult> WriteBackupAsync(PlaceListing content, string name, IDiskFile file, RestoreRequest request, RestoreTarget target)
     {
-        (LatestOutcome outcome, BackupChain chain) = Rules.ChooseLatest(content, verdict, founders);
-        if (RestoreRules.FindNewerBackup(content, chain) is { } newer)
+        var backup = new BackupReader(file);
+        var state = new RestoredState(file.Path, backup.Tables(), backup.History(RestoredState.RaftIndex), backup.Origins())
+        {
+            TimeMs = BackupName.FindTime(name)?.ToUnixTimeMilliseconds() ?? 0,
+        };
+        ExplainNames(backup);
+        return WriteAsync(content, RestoreRules.FindReplacedChain(content, name), name, BeforeWriting(state, file.Length), request, target);
+    }
+
+    /// <summary>An older state is never taken unasked, because the file may only be unreadable for now.</summary>
+    private async Task<RestoreResult> RestoreNewerBackupAsync(
+        PlaceListing content, LatestChoice latest, Reading reading, RestoreRequest request, RestoreTarget target, CancellationToken cancellation)
+    {
+        (string name, BackupChain chain) = (latest.Backups[0].Name, latest.Chain);
+        try
+        {
+            // The disk may have space for only one copy.
+            reading.Opened.Dispose();
+            using IDiskFile file = await reading.Files.Reader.OpenBackupAsync(
+                name, start: null, request.SkipsHashCheck, scratch, CheckCopy, cancellation);
+            return await WriteBackupAsync(content, name, file, request.ForFile(place.AddressOf(name)), target);
+        }
+        catch (UnusableFileException failure) when (reading.IsFinal(failure.Verdict))
+        {
+            RestoreRequest? next = RestoreRules.FindNextBackup(content, chain, name) is { } backup ? request.ForFile(place.AddressOf(backup.Name))
+                : RestoreMoment.LastOf(chain) is { } end ? request with { Chain = chain.Name, At = end }
+                : null;
+            string step = next is null ? "" : $" This restores the next newest state, which may lack later changes:\n  {CommandOf(next)}";
+            throw new IOException($"Cannot restore the latest state. {RouteText.Explain(failure.Verdict)}{step}", failure);
+        }
+    }
+
+    private void ExplainOrRefuse(PlaceListing content, ChainVerdict verdict, LatestChoice latest, RestoreRequest request)
+    {
+        (LatestOutcome outcome, BackupChain chain) = latest;
+        string? newestFile = latest.Backups is [{ } newest, ..] ? place.AddressOf(newest.Name) : null;
+        if (newestFile is null && RestoreRules.FindNewerBackup(content, chain) is { } newer)
         {
             remark($"The full backup {place.AddressOf(newer)} is newer than the end of chain {chain.Name}, {chain.End}. "
                 + "To restore that file instead, pass its name and omit --at. 'webetcd snapshot list' shows which cluster it belongs to.");
         }
 
         string list = PlaceText.Describe(content, verdict.Chains);
-        string[] commands = [.. request.ChoicesOf(verdict).Select(CommandOf)];
+        string[] commands = [.. request.ChoicesOf(latest, verdict, place).Select(CommandOf)];
         string choices = commands.Length == 0 ? "" : $"\n{PlaceText.ListChoices(commands)}";
         switch (outcome)
         {
@@ -133,12 +171,12 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
             case LatestOutcome.UnreadNote:
                 throw new IOException(
                     $"{RouteText.Explain(content.UnusableNotes.First(static note => note.HasFailed))} Without that note, it is not known "
-                        + $"which chain is the latest. To restore without it, choose a chain with --chain:\n{list}");
+                        + $"which state is the latest. To restore without it, name a file, or choose a chain with --chain:\n{list}{choices}");
             case LatestOutcome.RestoreUnderWay:
                 throw new IOException(
                     "The other members have already been restored, and are waiting for this one. "
-                        + $"To restore it to the same state, use: {content.ClusterOf(chain)!.Restored!.ToArguments()}\n"
-                        + $"If that cluster is lost too, restore all members with: --chain {chain.Name} --at latest");
+                        + $"To restore it to the same state, use: {latest.UnfinishedRestore!.ToArguments()}\n"
+                        + $"If that cluster is lost too, restore all members with: {newestFile ?? $"--chain {chain.Name} --at latest"}");
             case LatestOutcome.Incomplete:
                 string orChain = verdict.Chains.Count > 1 ? ", or another chain with --chain" : "";
                 throw new IOException(
@@ -146,13 +184,20 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
                         + $"{list}{choices}");
             case LatestOutcome.Forked:
                 throw new IOException($"Cannot tell which state is the latest. {ChoiceText.Explain(verdict.Fork!, _store)}");
+            case LatestOutcome.DisputedBackup:
+                throw new IOException(
+                    $"Cannot tell which state is the latest. The full backup {newestFile} is newer than the end of chain {chain.Name}, "
+                        + "but this backup location has several timelines, as after a rollback of disks, a clone or a second restore.\n"
+                        + $"{list}{choices}");
+            case LatestOutcome.FullBackup:
+                remark($"The full backup {newestFile} is used, because it is newer than the end of chain {chain.Name}, {chain.End}. "
+                    + "To restore the chain instead, use --chain.");
+                break;
             case LatestOutcome.Successor:
                 remark($"Chain {chain.Name} is used, because it is the successor of the other restorable chains. "
                     + $"To choose another one, use --chain:\n{list}");
                 break;
         }
-
-        return chain;
     }
 
     /// <summary>Members may have saved the same changes twice, and each has full backups. So other files may replace a damaged one.</summary>
@@ -234,12 +279,17 @@ internal sealed class Restorer(IBackupPlace place, BackupKey? key, ScratchFiles 
     {
         long revision = state.Tables.CurrentRevision;
         Founders founders = FoundersOf(target);
-        BumpChoice choice = Rules.ChooseBump(content, revision, request.Bump, founders);
+        BumpChoice choice = Rules.ChooseBump(content, revision, request.Bump, founders, time.GetUtcNow());
         ExplainBump(choice, content.HighestRevision);
         if (request.Bump is null && content.Problem is { } problem)
         {
             remark($"Cannot look for earlier restores in {place.Address}: {problem} If there was one, "
                 + "pass a higher --bump-revision than that restore used.");
+        }
+        else if (request.Bump is null && founders.Ids.Count > 1 && content.Clusters.Count == 0)
+        {
+            remark($"No backup notes in {place.Address} record the revisions of restored clusters. "
+                + $"A second restore therefore needs a higher --bump-revision than {choice.Bump}, or it gives out the same revisions again.");
         }
 
         if (request.RootPassword is { } password && !RestoredRoot.TrySetPassword(state.Tables, password))

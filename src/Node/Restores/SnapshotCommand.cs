@@ -59,8 +59,7 @@ internal static class SnapshotCommand
         {
             await remarks.WriteLineAsync($"The newest backup there is {backup.Address}.");
             PlaceListing place = await ReadPlaceAsync(backup.Place);
-            DateTimeOffset? takenAt = BackupName.FindTime(backup.Name);
-            if (place.ChainOf(backup.Name) is not null || place.Chains.Any(chain => takenAt is null || chain.End.Time >= takenAt))
+            if (place.Chains.Any(chain => FolderRules.HasChangesAfter(place, chain, backup.Name)))
             {
                 string remedy = offersAt ? "To include them, add --at latest." : "'webetcd snapshot list' shows them.";
                 await remarks.WriteLineAsync($"The backup location also has a continuous backup, whose changes are not included. {remedy}");

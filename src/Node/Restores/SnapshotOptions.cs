@@ -47,7 +47,7 @@ internal sealed class SnapshotOptions() : CommandOptions<SnapshotOptions>("snaps
         ServerFlag("initial-advertise-peer-urls", "http://localhost:2380", "Peer URLs of this member."),
         new("root-password-file", "", "File with a new password for root. Use the same one on all members.",
             (o, v) => o.RootPassword = v.Length > 0 ? new RootPassword(v) : null),
-        new("bump-revision", "1000000000", "Increase the last revision by this number, so that revisions which clients have seen are not used again; 0 to keep it.\n    The default is higher if the backup's folder shows an earlier restore.", (o, v) => o.BumpRevision = FlagText.ParseNumber(v, 0, long.MaxValue / 2)) { Repeats = Repeats.AsInEtcd },
+        new("bump-revision", "1000000000", "Increase the last revision by this number, so that revisions which clients have seen are not used again; 0 to keep it.\n    For a cluster of one member, the clock gives a higher default. So does an earlier restore in the backup's folder.", (o, v) => o.BumpRevision = FlagText.ParseNumber(v, 0, long.MaxValue / 2)) { Repeats = Repeats.AsInEtcd },
         new(
             "mark-compacted", "true",
             "Mark all older revisions as compacted, so that watchers notice the gap. Requires --bump-revision.",

@@ -84,7 +84,7 @@ public sealed class ContinuousBackupTests(S3Environment bucket) : IDisposable
         Assert.Equal(marks[7].State, await RestoreAsync("6"));
         Assert.Equal(marks[^1].State, await RestoreAsync("latest"));
         Assert.Empty(member.Findings);
-        Assert.Contains("revision 1000000007,", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")), StringComparison.Ordinal);
+        Assert.Matches(@"revision \d{10,16},", await RunAsync(0, "restore", Place, "--at=latest", "--data-dir", PathOf("bumped")));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
 using WebEtcd.Node.Backups.Owners;
 using WebEtcd.Shared.Findings;
+using WebEtcd.StateMachine;
 using static WebEtcd.Node.Tests.Backups.ListedFiles;
 
 namespace WebEtcd.Node.Tests.Backups;
@@ -67,6 +68,23 @@ public sealed class OwnershipTests
         // Another process, after the cluster has passed those revisions and lost their times.
         _place.AddBackup(NoteOf(200, OwnDirectory) with { Disowned = before.Memory.Disowned });
         Assert.Equal([shared], OldBackups(keepCount: 1, Compacted with { Index = 200, Revision = 200 }));
+    }
+
+    [Theory]
+    [InlineData(40, 7, 40, true)]
+    [InlineData(40, 8, 40, false)]
+    [InlineData(41, 7, 40, false)]
+    [InlineData(0, 0, 40, true)]
+    [InlineData(40, 8, 0, true)]
+    public void After_a_compaction_two_known_term_marks_tell_timelines_apart(ulong index, ulong value, ulong ownIndex, bool isOwn)
+    {
+        ClusterNote note = NoteOf(50, OwnDirectory) with { TermMarkIndex = index, TermMarkValue = value };
+        string backup = _place.AddBackup(note);
+        OwnCluster own = Compacted with { TermMarkAt = at => at == 50 ? new TermMark(ownIndex, 7) : default };
+
+        Ownership place = _place.Judge(own);
+        Assert.Equal((isOwn ? Owner.Own : Owner.Other, !isOwn), (place.OwnerOf(backup), place.IsAnyWriteLost));
+        Assert.Equal(!isOwn, LooseEndRules.IsContradicted(HistoryMark.Of(note), own));
     }
 
     [Fact]

@@ -7,6 +7,8 @@ using WebEtcd.Node.Options;
 using WebEtcd.Node.Tests.Backups;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Shared.Protos.Join;
+using WebEtcd.StateMachine.Membership;
+using WebEtcd.Storage;
 using WebEtcd.Testing;
 
 using static WebEtcd.Node.Tests.Backups.ListedFiles;
@@ -65,6 +67,17 @@ public sealed class PredecessorTests
         Assert.Equal(isFound, PredecessorRules.Find(_files.ToListing(), "n1") is not null);
     }
 
+    [Theory]
+    [InlineData(7, "n2", true)]
+    [InlineData(7, "", false)]
+    [InlineData(8, "n2", false)]
+    public void Only_a_member_of_the_same_cluster_that_has_had_a_quorum_vouches(ulong clusterId, string name, bool vouches)
+    {
+        MemberRecord[] members = [new(1, "", [], [], IsLearner: false), new(2, name, [], [], IsLearner: false)];
+
+        Assert.Equal(vouches, PredecessorRules.Vouches(new MemberAnswer(new NodeIdentity(clusterId, 2), members), clusterId: 7));
+    }
+
     [Fact]
     public void A_member_that_was_removed_has_no_predecessor()
     {
@@ -82,7 +95,7 @@ public sealed class PredecessorTests
         _files.AddNote(NoteOf(9, OtherDirectory) with { MemberNames = ["n1", "n2", "n3"], Chains = [Chain] });
         _files.AddPiece(Chain, 5, 9);
 
-        Assert.Matches("^Choose one of three ways. .1. Mount .*Helm.* restore /backups --key-file 'my key'\n.3. .* another --backup-dir", alone);
+        Assert.Matches("^Choose one of three ways. .1. Mount .*Helm.* restore /backups --key-file 'my key' --data-dir .* --name n1\n.3. .* another --backup-dir", alone);
         Assert.Matches(@"^If the other members \(n2, n3\) still run with their data, replace .* restore /backups --at latest --key", Explain());
 
         string Explain()

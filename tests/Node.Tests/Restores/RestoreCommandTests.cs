@@ -109,7 +109,8 @@ public sealed partial class RestoreCommandTests : IDisposable
             await using BackedUpNode member = await BackedUpNode.StartAsync(PathOf($"data{bytes}"), _time, "--backup-dir", PathOf($"place{bytes}"));
             await member.PutAsync("key", bytes);
             await member.SettleAsync();
-            clusters.Add(ClusterOf(await RunAsync(0, "restore", PathOf($"place{bytes}"), "--at=2", "--data-dir", PathOf($"restored{bytes}"))));
+            clusters.Add(ClusterOf(await RunAsync(
+                0, "restore", PathOf($"place{bytes}"), "--at=2", "--bump-revision=9", "--data-dir", PathOf($"restored{bytes}"))));
         }
 
         Assert.Distinct(clusters);
@@ -139,16 +140,37 @@ public sealed partial class RestoreCommandTests : IDisposable
         Assert.Contains("Choose one with --chain", await RunAsync(1, "restore", Place, "--at=latest", "--data-dir", PathOf("first")), StringComparison.Ordinal);
         Assert.Contains("no chain covers the time", await RunAsync(0, "list", Place), StringComparison.Ordinal);
         Assert.Contains("needs --chain", await RunAsync(4, "list", Place, "--check=latest"), StringComparison.Ordinal);
-        Assert.Contains("It has 2 keys", await RunAsync(0, "restore", Place, "--at=latest", "--chain", chain, "--data-dir", PathOf("first")), StringComparison.Ordinal);
+        string first = await RunAsync(0, "restore", Place, "--at=latest", "--chain", chain, "--bump-revision=1000000000", "--data-dir", PathOf("first"));
+        Assert.Contains("It has 2 keys", first, StringComparison.Ordinal);
 
         _time.Shift(TimeSpan.FromMinutes(5));
         await using BackedUpNode restored = await StartAsync("first");
         Assert.Equal(1_000_000_004, await restored.PutAsync("c"));
         await restored.SettleAsync();
-        Assert.Matches(@"(?s)revision 2000000002,.*It has 1 key, as of", await RestoreAsync(["--at=2", "--chain", chain]));
-        Assert.Contains("--bump-revision 2000000000", await RestoreAsync(["--at=2", "--chain", chain, "--bump-revision=1000000000"]), StringComparison.Ordinal);
+        Assert.Matches(@"(?s)revision 2000000002,.*It has 1 key, as of", await RestoreAsync(["--at=2", "--chain", chain, .. FirstOfTwo]));
+        string tooLow = await RestoreAsync(["--at=2", "--chain", chain, "--bump-revision=1000000000", .. FirstOfTwo]);
+        Assert.Contains("--bump-revision 2000000000", tooLow, StringComparison.Ordinal);
         string oldest = Directory.GetFiles(Place, "*.db").Min(StringComparer.Ordinal)!;
-        Assert.Contains("revision 2000000001,", await RunAsync(0, "restore", oldest, "--data-dir", PathOf("file")), StringComparison.Ordinal);
+        Assert.Contains("revision 2000000001,", await RunAsync(0, ["restore", oldest, "--data-dir", PathOf("file"), .. FirstOfTwo]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_second_restore_of_a_copied_file_is_ahead_of_the_first_or_warns_that_it_is_not()
+    {
+        const string Warning = "A second restore therefore needs a higher --bump-revision than 1000000000";
+        await (await StartAsync("data")).StopAsync();
+        string copy = Path.Combine(_root.CreateSubdirectory("copy").FullName, "backup.db");
+        File.Copy(Directory.GetFiles(Place, "*.db")[0], copy);
+        Task<string> RestoreCopyAsync(params string[] flags) => RunAsync(0, ["restore", copy, "--data-dir", PathOf($"copy-{_restores++}"), .. flags]);
+
+        string first = await RestoreCopyAsync();
+        await Task.Delay(2, Cancellation);
+        Assert.True(RevisionOf(await RestoreCopyAsync()) > RevisionOf(first));
+        Assert.Contains(Warning, await RestoreCopyAsync(FirstOfTwo), StringComparison.Ordinal);
+        string[] others = [first, await RestoreCopyAsync(["--bump-revision=1000000000", .. FirstOfTwo]), await RestoreAsync(FirstOfTwo)];
+        Assert.All(others, output => Assert.DoesNotContain("second restore", output, StringComparison.Ordinal));
+
+        static long RevisionOf(string output) => long.Parse(output.Split(": revision ")[1].Split(',')[0], CultureInfo.InvariantCulture);
     }
 
     [Fact]
@@ -196,7 +218,7 @@ public sealed partial class RestoreCommandTests : IDisposable
     {
         string file = PathOf("password");
         await File.WriteAllTextAsync(file, "new password\n", Cancellation);
-        string[] flags = ["--at=latest", $"--root-password-file={file}"];
+        string[] flags = ["--at=latest", "--bump-revision=9", $"--root-password-file={file}"];
         await using (BackedUpNode member = await StartAsync("data"))
         {
             Assert.Contains("has no root user", await RestoreAsync(flags), StringComparison.Ordinal);
@@ -208,7 +230,7 @@ public sealed partial class RestoreCommandTests : IDisposable
         string output = await RunAsync(0, ["restore", Place, "--data-dir", PathOf("restored"), .. flags]);
         Assert.DoesNotContain("new password", output, StringComparison.Ordinal);
         Assert.Equal(ClusterOf(output), ClusterOf(await RestoreAsync(flags)));
-        Assert.NotEqual(ClusterOf(output), ClusterOf(await RestoreAsync(flags[..1])));
+        Assert.NotEqual(ClusterOf(output), ClusterOf(await RestoreAsync(flags[..2])));
         await using AuthNode restored = await AuthNode.StartAsync(PathOf("restored"), []);
         await restored.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("key") }, await restored.LoginAsync("root", "new password"));
         await restored.LoginAsync("ann", "secret");

@@ -68,11 +68,21 @@ public sealed class RestoreRulesTests
         Assert.Null(RestoreRules.FindNewerBackup(Place([Empty, Lost]) with { Backups = names[..2] }, Lost));
     }
 
-    [Fact]
-    public void A_full_backup_from_the_last_second_of_a_chain_is_named_if_it_has_more_revisions()
+    [Theory]
+    [InlineData(-1, Billion + 20)]
+    [InlineData(10_000_000, Billion + 20)]
+    [InlineData(10_000_001, Billion + 100)]
+    [InlineData(31_536_000_000, 3_153_600_000_000)]
+    [InlineData(200_000_000_000_000, 1L << 52)]
+    public void One_founder_starts_at_the_clock_if_that_is_higher(long msSince2026, long start)
     {
-        var cluster = new SavedCluster(new HashSet<ulong> { Lost.Id }, Restored: null) { Backups = [new SavedFile(NameAt(100), 61, 1)] };
-        Assert.Equal(NameAt(100), RestoreRules.FindNewerBackup(Place([Lost], cluster) with { Backups = [NameAt(100)] }, Lost));
+        DateTimeOffset now = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddMilliseconds(msSince2026);
+        var alone = new Founders([1], OwnId: 1);
+
+        BumpChoice choice = _rules.ChooseBump(Place([]), 20, given: null, alone, now);
+        Assert.Equal((start, start == Billion + 20 ? BumpOutcome.Default : BumpOutcome.ByClock), (20 + choice.Bump, choice.Outcome));
+        Assert.Equal(7, _rules.ChooseBump(Place([]), 20, given: 7, alone, now).Bump);
+        Assert.Equal(Billion, _rules.ChooseBump(Place([]), 20, given: null, new Founders([1, 2], OwnId: 1), now).Bump);
     }
 
     [Fact]
@@ -112,7 +122,7 @@ public sealed class RestoreRulesTests
 
     private (BumpOutcome Outcome, long Bump) Bump(PlaceListing place, long revision, long? given, Founders founders)
     {
-        BumpChoice choice = _rules.ChooseBump(place, revision, given, founders);
+        BumpChoice choice = _rules.ChooseBump(place, revision, given, founders, DateTimeOffset.MaxValue);
         return (choice.Outcome, choice.Bump);
     }
 }

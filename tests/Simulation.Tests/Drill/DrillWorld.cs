@@ -63,7 +63,8 @@ internal sealed class DrillWorld : JoinWorld
 
     public override DrillPlant Plant { get; }
 
-    public DrillSettings Backups { get; }
+    /// <summary>A change applies to later starts. Only a world that begins with a continuous backup can have one.</summary>
+    public DrillSettings Backups { get; set; }
 
     public bool RunsWithJoin { get; init; } = true;
 

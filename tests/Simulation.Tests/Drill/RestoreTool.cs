@@ -100,9 +100,10 @@ internal sealed class RestoreTool(DrillWorld world)
 
         world.States?.AddStart(pairs, result.Record.StartRevision);
         var volume = new Volume(pod) { Disk = disk.Restart(0, CrashStyle.LoseAll), ClusterId = result.Record.ClusterId };
-        return new RestoredVolume(volume, keys, call with { Request = result.ForOthers }, result.Record.SourceRevision, result.Record.StartRevision)
+        RestoreCall forOthers = call with { Request = result.ForOthers, File = result.ForOthers.At is null ? result.Record.SourceBackup : null };
+        return new RestoredVolume(volume, keys, forOthers, result.Record.SourceRevision, result.Record.StartRevision)
         {
-            NamesNewerBackup = _remarks.Exists(remark => remark.Contains("is newer than", StringComparison.Ordinal)),
+            NamesNewerBackup = _remarks.Exists(remark => remark.Contains("To restore that file instead", StringComparison.Ordinal)),
         };
     }
 

@@ -89,6 +89,12 @@ internal sealed class ApplicantProcess : IProcess, IStartDirectory, IStartPorts
             _world.OnForceRefused(_pod);
             return false;
         }
+        catch (Exception error) when (error is StorageException or IOException && _world.Refusals is not null)
+        {
+            _world.Trace.Add("exits", Member.Id, text: error.Message);
+            _world.OnStartRefused(_pod, error.Message);
+            return false;
+        }
     }
 
     public Task<ReadOnlyMemory<byte>> ServeAsync(PeerHello hello, PeerMethod method, ReadOnlyMemory<byte> request) =>

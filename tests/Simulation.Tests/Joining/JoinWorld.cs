@@ -55,6 +55,9 @@ internal class JoinWorld : SimulatedWorld
     /// <summary>Further flags for the steps before a node opens.</summary>
     public string[] StartFlags { get; set; } = [];
 
+    /// <summary>The message of each pod's last refused start; null if such a start fails the seed.</summary>
+    public Dictionary<Pod, string>? Refusals { get; init; }
+
     /// <summary>All faults have ended.</summary>
     public bool IsCalm { get; set; }
 
@@ -181,6 +184,12 @@ internal class JoinWorld : SimulatedWorld
     {
         Checks.Count("forced starts refused");
         pod.ForcesCluster = false;
+        LosePower(pod.Host, null, CrashStyle.KeepAll);
+    }
+
+    public void OnStartRefused(Pod pod, string message)
+    {
+        Refusals![pod] = message;
         LosePower(pod.Host, null, CrashStyle.KeepAll);
     }
 

@@ -33,6 +33,19 @@ public sealed class TermTableTests
         Assert.Equal(expected, machine.Terms.Contradicts(Run(own).Machine.Terms.Last, machine.AppliedIndex));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(2, 2)]
+    [InlineData(4, 3)]
+    [InlineData(6, 6)]
+    [InlineData(7, 0)]
+    public void The_mark_of_an_applied_index_is_the_last_row_up_to_it(ulong index, ulong expected)
+    {
+        EtcdStateMachine machine = Run("1 2 2a 2b 3 3c").Machine;
+
+        Assert.Equal(expected, machine.Terms.MarkAt(index, machine.AppliedIndex).Index);
+    }
+
     [Fact]
     public void Members_that_were_upgraded_at_different_entries_agree()
     {

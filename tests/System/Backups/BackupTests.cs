@@ -63,10 +63,12 @@ public sealed class BackupTests : IDisposable
         await using var restored = ServerNode.Launch(ServerProgram.Target(), _directory["restored"], ports);
         await restored.WaitHealthyAsync();
         using var store = new BackupStore(restored);
-        Assert.Equal((revision + 1_000_000_000, content), await store.ContentAsync());
+        (long start, string restoredContent) = await store.ContentAsync();
+        Assert.InRange(start, revision + 1_000_000_000, 1L << 53);
+        Assert.Equal(content, restoredContent);
         Answer<RangeResponse> old = await store.ReadAtAsync(revision);
         Assert.Equal(EtcdErrors.Compacted.Message, old.Text);
-        Assert.Equal(revision + 1_000_000_001, await store.PutAsync("next"));
+        Assert.Equal(start + 1, await store.PutAsync("next"));
     }
 
     [Fact]
@@ -75,7 +77,8 @@ public sealed class BackupTests : IDisposable
         string file = _directory["backup.db"];
         (long revision, string content) = await SaveContentAsync(ServerProgram.Target(), SomeKeys, file);
         var ports = ServerPorts.Free();
-        await WebEtcdAsync(["snapshot", "restore", file, "--data-dir", _directory["restored"], .. MemberFlags(ports)]);
+        string[] bump = ["--bump-revision=3000000000000"];
+        await WebEtcdAsync(["snapshot", "restore", file, "--data-dir", _directory["restored"], .. bump, .. MemberFlags(ports)]);
         await using (var restored = ServerNode.Launch(ServerProgram.Target(), _directory["restored"], ports))
         {
             await restored.WaitHealthyAsync();
@@ -87,7 +90,7 @@ public sealed class BackupTests : IDisposable
         await using var etcd = ServerNode.Launch(ServerProgram.Etcd(), _directory["etcd"], others);
         await etcd.WaitHealthyAsync();
         using var store = new BackupStore(etcd);
-        Assert.Equal((revision + 1_000_000_000, content), await store.ContentAsync());
+        Assert.Equal((revision + 3_000_000_000_000, content), await store.ContentAsync());
     }
 
     [Fact]

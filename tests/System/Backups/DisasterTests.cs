@@ -17,7 +17,8 @@ public sealed class DisasterTests : ClusterTest
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "etcd takes no backups by itself");
         using TestDirectory directory = new();
         string place = directory["place"];
-        ServerCluster cluster = await StartAsync(new ClusterOptions { Flags = ["--backup-continuous", $"--backup-dir={place}", "--backup-keep=1"] });
+        ServerCluster cluster = Prepare(new ClusterOptions { Flags = ["--backup-continuous", "--backup-keep=1"] });
+        await StartWithBackupsAsync(cluster, place);
         (ClusterMember first, ClusterMember second, ClusterMember third) = (cluster.Members[0], cluster.Members[1], cluster.Members[2]);
         await PutAsync(first, "a");
         long saved = await PutAsync(first, "b");
@@ -25,8 +26,15 @@ public sealed class DisasterTests : ClusterTest
 
         await Task.WhenAll(cluster.Members.Select(WipeAsync));
         DateTimeOffset disaster = DateTimeOffset.UtcNow;
-        await cluster.StartAsync();
+        cluster.Launch(first);
+        Assert.Equal(1, await first.Process.WaitForExitAsync());
+        Assert.Contains("has backups of an earlier cluster", first.Process.Output, StringComparison.Ordinal);
+
+        // The members start as if they could not read the backups.
+        await StartWithBackupsAsync(cluster, directory["elsewhere"]);
         long unwanted = await PutAsync(first, "unwanted");
+        await Task.WhenAll(cluster.Members.Select(member => member.KillAsync()));
+        await StartWithBackupsAsync(cluster, place);
         await FindChainAsync(place, chain => chain.Periods[0].Start.Time > disaster && chain.Periods[^1].End.Revision >= unwanted);
         Assert.Contains("--chain", (await WebEtcdAsync(1, RestoreOf(cluster, first, place, directory["unused"], "--at=latest"))).Errors, StringComparison.Ordinal);
 
@@ -56,6 +64,16 @@ public sealed class DisasterTests : ClusterTest
         Assert.Single(hashes.DistinctBy(hash => (hash.Value.Hash, hash.Value.CompactRevision)));
         var all = new RangeRequest { Key = ByteString.CopyFromUtf8("a"), RangeEnd = ByteString.CopyFromUtf8("z") };
         Assert.Equal(["a", "b", "c"], (await third.Client.RangeAsync(all, Eventually.Deadline)).Value.Kvs.Select(pair => pair.Key.ToStringUtf8()));
+    }
+
+    private static Task StartWithBackupsAsync(ServerCluster cluster, string place)
+    {
+        foreach (ClusterMember member in cluster.Members)
+        {
+            member.OwnFlags = [$"--backup-dir={place}"];
+        }
+
+        return cluster.StartAsync();
     }
 
     private static string[] RestoreOf(ServerCluster cluster, ClusterMember member, string place, string data, params string[] flags) =>

@@ -54,6 +54,7 @@ internal sealed class NoteKeeper(PlaceSurveyor surveyor, IBackupMember member, E
     {
         Ownership? place = surveyor.Last;
         MemberRecord[] started = [.. machine.Membership.Members.Where(row => row.IsStarted).OrderBy(row => row.Id)];
+        TermMark mark = PlaceSurveyor.TermMarkAt(machine, index);
         return new ClusterNote
         {
             TimeMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
@@ -65,6 +66,8 @@ internal sealed class NoteKeeper(PlaceSurveyor surveyor, IBackupMember member, E
             Index = index,
             Revision = revision,
             RevisionTimeMs = _history.TimeMsOf(revision),
+            TermMarkIndex = mark.Index,
+            TermMarkValue = mark.Value,
             KeyCount = keyCount,
             EmptyAtMs = surveyor.EmptyAtMs,
             Restore = surveyor.RestoreRecord,

@@ -209,12 +209,18 @@ internal sealed partial class PieceWriter(
         }
     }
 
-    private PieceHeader HeaderAt(BackupPosition position, long keyCount) => new()
+    private PieceHeader HeaderAt(BackupPosition position, long keyCount)
     {
-        DirectoryIds = { PlaceSurveyor.DirectoriesOf(member, machine) },
-        ToRevisionTimeMs = _history.TimeMsOf(position.Revision),
-        KeyCount = keyCount,
-    };
+        TermMark mark = PlaceSurveyor.TermMarkAt(machine, position.Index);
+        return new PieceHeader
+        {
+            DirectoryIds = { PlaceSurveyor.DirectoriesOf(member, machine) },
+            ToRevisionTimeMs = _history.TimeMsOf(position.Revision),
+            TermMarkIndex = mark.Index,
+            TermMarkValue = mark.Value,
+            KeyCount = keyCount,
+        };
+    }
 
     private PieceRun TakeRun()
     {

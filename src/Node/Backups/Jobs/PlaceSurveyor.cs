@@ -65,6 +65,8 @@ internal sealed partial class PlaceSurveyor(
     public static ulong[] DirectoriesOf(IBackupMember member, EtcdStateMachine machine) =>
         [.. machine.Membership.Members.Select(row => row.DirectoryId).Prepend(member.DirectoryId).Where(id => id != 0).Distinct()];
 
+    public static TermMark TermMarkAt(EtcdStateMachine machine, ulong index) => machine.Terms.MarkAt(index, machine.AppliedIndex);
+
     /// <summary>Call it before the upload. The backup does not count until <see cref="RecordBackup"/>.</summary>
     public void RecordUnread(string name) => _unread[name] = true;
 
@@ -172,6 +174,7 @@ internal sealed partial class PlaceSurveyor(
         {
             UnannouncedIds = [.. machine.Membership.OthersThan(member.Identity.MemberId).Where(id => machine.Membership.Find(id)?.DirectoryId == 0)],
             SavedBackups = _savedEarlier.Value.Concat(_savedNow.Keys).Where(content.Backups.ContainsKey).ToHashSet(),
+            TermMarkAt = index => TermMarkAt(machine, index),
         };
         LooseEnd[] ends = [.. looseEnds.Select(end => end.CompareWith(own)).OfType<LooseEnd>()];
         content = content with { ChainMarks = LooseEndRules.ChooseMarks(content.ChainMarks, ends, own) };
@@ -234,7 +237,7 @@ internal sealed partial class PlaceSurveyor(
         return content;
     }
 
-    /// <summary>Reads each header once, and none whose revision has no time here any more.</summary>
+    /// <summary>Reads each header once, and none for which this member has neither a time nor a term mark any more.</summary>
     private async Task<(ReadEnd[] Read, HashSet<ChainFile> Unread)> ReadLooseEndsAsync(PlaceContent content, CancellationToken cancellation)
     {
         using OpenWait wait = _listings.Begin();
@@ -250,7 +253,9 @@ internal sealed partial class PlaceSurveyor(
                 {
                     ends.Add(known);
                 }
-                else if (file.To.Revision > machine.Kv.CurrentRevision || _history.TimeMsOf(file.To.Revision) != 0)
+                else if (file.To.Revision > machine.Kv.CurrentRevision
+                    || _history.TimeMsOf(file.To.Revision) != 0
+                    || (file.To.Revision <= machine.Kv.CompactedRevision && TermMarkAt(machine, file.To.Index).Index > 0))
                 {
                     ends.Add(new ReadEnd(file, stored, await ReadMarkAsync(file, key, cancellation)));
                 }
@@ -284,7 +289,10 @@ internal sealed partial class PlaceSurveyor(
         try
         {
             PieceHeader header = await new BackupFileReader(_chains, key).ReadHeaderAsync(file, cancellation);
-            return new HistoryMark(file.Writer, header.DirectoryIds, file.To.Index, file.To.Revision, header.ToRevisionTimeMs);
+            return new HistoryMark(file.Writer, header.DirectoryIds, file.To.Index, file.To.Revision, header.ToRevisionTimeMs)
+            {
+                TermMark = new TermMark(header.TermMarkIndex, header.TermMarkValue),
+            };
         }
         catch (UnusableFileException failure) when (failure.Verdict.IsLasting)
         {
@@ -300,16 +308,16 @@ internal sealed partial class PlaceSurveyor(
     private sealed record ReadEnd(ChainFile File, StoredFile Stored, HistoryMark? Mark)
     {
         /// <summary>It is remembered, because a compaction deletes the time that proves it.</summary>
-        private volatile bool _hasOtherTime;
+        private volatile bool _isContradicted;
 
         public LooseEnd? CompareWith(OwnCluster own)
         {
-            if (Mark is not null && LooseEndRules.HasOtherTime(Mark, own))
+            if (Mark is not null && LooseEndRules.IsContradicted(Mark, own))
             {
-                _hasOtherTime = true;
+                _isContradicted = true;
             }
 
-            return Mark is null ? null : new LooseEnd(File.Chain, Mark, _hasOtherTime);
+            return Mark is null ? null : new LooseEnd(File.Chain, Mark, _isContradicted);
         }
     }
 

@@ -79,10 +79,11 @@ internal static class ChoiceRules
     /// </summary>
     /// <param name="existing">The names of the full backups in the location.</param>
     public static IEnumerable<ClusterNote[]> FindBackupsAfterChains(
-        Founding founding, IReadOnlyList<StoredNote> notes, IReadOnlySet<string> existing, IEnumerable<ChainStanding> chains)
+        Founding founding, IReadOnlyList<StoredNote> notes, IReadOnlySet<string> existing, IReadOnlyList<ChainStanding> chains)
     {
         ChainStanding[] usable = [.. chains.Where(chain => chain.End is not null)];
         HashSet<string> disowned = [.. notes.SelectMany(stored => stored.Note.Disowned)];
+        var ranking = new BackupRanking(notes, [.. chains.Select(chain => chain.Chain)]);
         HashSet<string?> bases = [.. usable.SelectMany(FilesUpToEnd).Select(file => file.Backup)];
         return notes
             .Where(stored => stored.Note.Backup is { } name && existing.Contains(name) && !bases.Contains(name))
@@ -91,16 +92,14 @@ internal static class ChoiceRules
             .Select(timeline => timeline
                 .OrderBy(note => (note.Revision, note.Index))
                 .Reverse()
-                .TakeWhile(note => !usable.Any(chain => Has(chain, note, isDisowned: timeline.Key)))
+                .TakeWhile(note => !usable.Any(chain => Has(chain, note)))
                 .ToArray());
 
         static IEnumerable<ChainFile> FilesUpToEnd(ChainStanding chain) =>
             chain.Chain.Files.Where(file => file.To.Index <= chain.End!.Index);
 
-        bool Has(ChainStanding chain, ClusterNote note, bool isDisowned) => founding.Chains.Contains(chain.Chain.Id)
-            && disowned.Contains(chain.Chain.Name) == isDisowned
-            && chain.End!.Revision >= note.Revision
-            && chain.End.Index >= note.Index;
+        bool Has(ChainStanding chain, ClusterNote note) => ranking.Compare(note.Backup!, chain.Chain, chain.End!)
+            is { Age: not BackupAge.Newer, Evidence: RankEvidence.Position or RankEvidence.Disowned };
     }
 
     /// <summary>

@@ -36,6 +36,11 @@ internal sealed record ClusterNote
     /// <summary>Time of <see cref="Revision"/>; 0 if unknown. It differs in a copy of a data directory that has taken other writes.</summary>
     public long RevisionTimeMs { get; init; }
 
+    /// <summary>The <see cref="StateMachine.TermMark"/> at <see cref="Index"/>; 0 if unknown. Unlike a time, it outlasts compactions.</summary>
+    public ulong TermMarkIndex { get; init; }
+
+    public ulong TermMarkValue { get; init; }
+
     public long KeyCount { get; init; }
 
     /// <summary>The last time at which the cluster is known to have had no write yet; 0 if unknown.</summary>

@@ -3,8 +3,8 @@ using WebEtcd.Node.Backups.Chains;
 namespace WebEtcd.Node.Backups.Owners;
 
 /// <summary>A file of a chain that no piece continues, and that is not the chain's last one.</summary>
-/// <param name="HasOtherTime">Whether this member has, or once had, another time for the revision of the mark.</param>
-internal sealed record LooseEnd(ulong Chain, HistoryMark Mark, bool HasOtherTime);
+/// <param name="IsContradicted">Whether this member has, or once had, another time for the revision of the mark, or another term mark.</param>
+internal sealed record LooseEnd(ulong Chain, HistoryMark Mark, bool IsContradicted);
 
 /// <summary>
 /// A clone may have added files to a chain that this cluster has since written further. The mark of such a file
@@ -12,8 +12,8 @@ internal sealed record LooseEnd(ulong Chain, HistoryMark Mark, bool HasOtherTime
 /// </summary>
 internal static class LooseEndRules
 {
-    public static bool HasOtherTime(HistoryMark mark, OwnCluster own) =>
-        ChainLink.Differ(mark.RevisionTimeMs, own.TimeMsOf(mark.Revision));
+    public static bool IsContradicted(HistoryMark mark, OwnCluster own) =>
+        ChainLink.Differ(mark.RevisionTimeMs, own.TimeMsOf(mark.Revision)) || own.HasOtherTermMark(mark);
 
     /// <summary>Returns the mark by which <see cref="Ownership"/> judges each chain.</summary>
     /// <param name="lastMarks">The mark of each chain's last file.</param>
@@ -34,7 +34,7 @@ internal static class LooseEndRules
 
     private static bool StandsForChain(LooseEnd end, HistoryMark? chosen, IReadOnlyList<LooseEnd> ends, OwnCluster own)
     {
-        if (end.HasOtherTime)
+        if (end.IsContradicted)
         {
             return true;
         }
@@ -48,7 +48,7 @@ internal static class LooseEndRules
         // A base that is ahead would be the end of the chain for a restore. It must not hide a mark that shows lost writes.
         return chosen is not null
             && chosen.Revision <= own.Revision
-            && !HasOtherTime(chosen, own)
-            && !ends.Any(other => other.Chain == end.Chain && other.HasOtherTime);
+            && !IsContradicted(chosen, own)
+            && !ends.Any(other => other.Chain == end.Chain && other.IsContradicted);
     }
 }

@@ -8,6 +8,9 @@ namespace WebEtcd.Node.Backups.Owners;
 /// <param name="Chain">The newest chain that can be restored; null if there is none.</param>
 internal sealed record OwnBackups(IReadOnlyList<string> Names, BackupChain? Chain)
 {
+    /// <summary>Those of <see cref="Names"/> that are newer than the end of <see cref="Chain"/>.</summary>
+    public IReadOnlyList<string> NewerThanChain { get; init; } = [];
+
     /// <param name="directoryId">0 if it is unknown. Nothing is proven then.</param>
     /// <exception cref="IOException">The place cannot be listed.</exception>
     public static async Task<OwnBackups> FindAsync(IBackupPlace place, string member, ulong directoryId, DateTimeOffset now, CancellationToken cancellation)
@@ -24,6 +27,8 @@ internal sealed record OwnBackups(IReadOnlyList<string> Names, BackupChain? Chai
             .OrderByDescending(backup => backup.TakenAt)
             .Select(backup => backup.Name);
         IEnumerable<BackupChain> chains = content.Chains.Where(chain => ownership.OwnerOf(chain) == Owner.Own && chain.Periods.Count > 0);
-        return new OwnBackups([.. names], BackupChain.NewestFirst(chains, now).FirstOrDefault());
+        BackupChain? newest = BackupChain.NewestFirst(chains, now).FirstOrDefault();
+        IReadOnlyList<NewerBackup> newer = newest is null ? [] : new BackupRanking(content.Notes, content.Chains).FindNewer(names, newest, newest.End);
+        return new OwnBackups([.. names], newest) { NewerThanChain = [.. newer.Select(backup => backup.Name)] };
     }
 }

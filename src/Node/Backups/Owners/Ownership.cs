@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Backups.Owners;
 
@@ -27,6 +28,13 @@ internal sealed record OwnCluster(IReadOnlyList<ulong> DirectoryIds, ulong Index
 
     /// <summary>The result of the previous listing, which the notes may not contain yet.</summary>
     public OwnerMemory Memory { get; init; } = new([], [], []);
+
+    /// <inheritdoc cref="TermTable.MarkAt"/>
+    public Func<ulong, TermMark> TermMarkAt { get; init; } = static _ => default;
+
+    /// <summary>Whether a file and this cluster both have a term mark for the file's index, and the two differ.</summary>
+    public bool HasOtherTermMark(HistoryMark mark) =>
+        mark.TermMark.Index > 0 && TermMarkAt(mark.Index) is { Index: > 0 } own && own != mark.TermMark;
 }
 
 /// <summary>What a member carries from one listing to the next, and into its notes.</summary>
@@ -91,7 +99,7 @@ internal sealed class Ownership
         /// <summary>It names no data directory of this cluster.</summary>
         Stranger,
 
-        /// <summary>It names one, but is ahead of this cluster, or has another time for a revision.</summary>
+        /// <summary>It names one, but is ahead of this cluster, or has another term mark, or another time for a revision.</summary>
         Branch,
 
         /// <summary>It names one and is not ahead. The time of its revision is unknown.</summary>
@@ -172,7 +180,7 @@ internal sealed class Ownership
             return Kinship.Stranger;
         }
 
-        if (IsAhead(mark))
+        if (IsAhead(mark) || _own.HasOtherTermMark(mark))
         {
             return Kinship.Branch;
         }

@@ -1,4 +1,5 @@
 using WebEtcd.Node.Backups.Chains;
+using WebEtcd.StateMachine;
 
 namespace WebEtcd.Node.Backups.Owners;
 
@@ -53,5 +54,11 @@ internal sealed record PlaceContent(StampedChains Files, IReadOnlyList<StoredNot
 /// <param name="RevisionTimeMs">0 if unknown.</param>
 internal sealed record HistoryMark(ulong Writer, IReadOnlyList<ulong> DirectoryIds, ulong Index, long Revision, long RevisionTimeMs)
 {
-    public static HistoryMark Of(ClusterNote note) => new(note.MemberId, note.DirectoryIds, note.Index, note.Revision, note.RevisionTimeMs);
+    /// <summary>The term mark at <see cref="Index"/>; its own index is 0 if it is unknown.</summary>
+    public TermMark TermMark { get; init; }
+
+    public static HistoryMark Of(ClusterNote note) => new(note.MemberId, note.DirectoryIds, note.Index, note.Revision, note.RevisionTimeMs)
+    {
+        TermMark = new TermMark(note.TermMarkIndex, note.TermMarkValue),
+    };
 }

@@ -20,6 +20,8 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
     /// <summary>Those of <see cref="Backups"/> that <see cref="PlaceContent.IsCut"/> reports. They are never recommended.</summary>
     public IReadOnlyList<string> CutBackups { get; init; } = [];
 
+    public BackupRanking Ranking { get; init; } = new([], Chains);
+
     /// <summary>The notes that are damaged or were not read.</summary>
     public IReadOnlyList<FileVerdict> UnusableNotes { get; init; } = [];
 
@@ -47,6 +49,7 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
         return new PlaceListing(chains, [.. foundings.Select(founding => SavedCluster.Of(founding, backups, cut))], backups)
         {
             CutBackups = cut,
+            Ranking = new BackupRanking(notes.Notes, chains),
             Stamps = listing.Stamps,
             UnusableNotes = notes.Unusable,
         };
@@ -88,6 +91,10 @@ internal sealed record PlaceListing(IReadOnlyList<BackupChain> Chains, IReadOnly
         BackupChain[] chains = [.. Chains.Where(chain => cluster.Chains.Contains(chain.Id))];
         return chains.Length + cluster.BackupNames.Count > 0 && (cluster.Revision > 1 || chains.Any(static chain => chain.End.Revision > 1));
     }
+
+    /// <summary>The uncut full backups that are newer than a state of a chain by their notes, the newest first.</summary>
+    public IReadOnlyList<NewerBackup> FindNewerBackups(BackupChain chain, BackupPosition end) =>
+        Ranking.FindNewer(Backups.Except(CutBackups), chain, end);
 
     /// <summary>The chain that continues a full backup; null for none.</summary>
     public BackupChain? ChainOf(string backup) => Chains.FirstOrDefault(chain => chain.Periods.Any(period => period.Bases.Any(file => file.Backup == backup)));

@@ -82,15 +82,26 @@ internal sealed class BackupFileReader(ChainStore store, BackupKey? key)
 
     /// <summary>Checks the full backup of a base as <see cref="CheckBackupAsync"/> does, and opens it for random access.</summary>
     /// <param name="checkCopy">See <see cref="StoredBackup.CheckCopy"/>.</param>
+    public Task<IDiskFile> OpenBackupAsync(
+        ChainFile start, PieceHeader header, bool skipsHashCheck, ScratchFiles scratch, Action<long>? checkCopy, CancellationToken cancellation) =>
+        OpenBackupAsync(start.Backup!, (start, header.BackupSha256), skipsHashCheck, scratch, checkCopy, cancellation);
+
+    /// <summary>Checks a full backup, and opens it for random access.</summary>
+    /// <param name="start">Its base, and the hash that the base has for it; null if it has none.</param>
     public async Task<IDiskFile> OpenBackupAsync(
-        ChainFile start, PieceHeader header, bool skipsHashCheck, ScratchFiles scratch, Action<long>? checkCopy, CancellationToken cancellation)
+        string name,
+        (ChainFile File, ByteString Hash)? start,
+        bool skipsHashCheck,
+        ScratchFiles scratch,
+        Action<long>? checkCopy,
+        CancellationToken cancellation)
     {
-        var subject = new Subject(store.Place.AddressOf(start.Backup!), start);
-        var check = new HashCheck(subject.Address) { Expected = header.BackupSha256, SkipsContent = skipsHashCheck };
+        var subject = new Subject(store.Place.AddressOf(name), start?.File);
+        var check = new HashCheck(subject.Address) { Expected = start?.Hash, SkipsContent = skipsHashCheck };
         var backup = new StoredBackup(subject.Address, key) { CheckCopy = checkCopy };
         return store.Place is DirectoryPlace && key is null
-            ? await ReadAsync(subject, store.Place, start.Backup!, OpenInPlaceAsync, cancellation)
-            : await CheckedCopy.WriteAsync(backup, ReadBackupAsync(subject, start.Backup!, check, cancellation), scratch);
+            ? await ReadAsync(subject, store.Place, name, OpenInPlaceAsync, cancellation)
+            : await CheckedCopy.WriteAsync(backup, ReadBackupAsync(subject, name, check, cancellation), scratch);
 
         async Task<IDiskFile> OpenInPlaceAsync(Stream stored)
         {
