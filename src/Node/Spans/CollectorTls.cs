@@ -14,9 +14,10 @@ internal static class CollectorTls
     /// <exception cref="IOException">A file cannot be used. The message names its variable.</exception>
     public static SslClientAuthenticationOptions Load(CollectorFiles files)
     {
+        // With the system's CAs, only the check is shared: .NET may still download an issuer that the collector does not send.
         SslClientAuthenticationOptions options = files.Authorities is { } authorities
             ? ServerTrust.CreateOptions(Parse(authorities, ParseAuthorities))
-            : new();
+            : new() { RemoteCertificateValidationCallback = ServerTrust.CreateOptions(null).RemoteCertificateValidationCallback };
         if (files.ClientCertificate is { } certificate)
         {
             byte[]? key = files.ClientKey is null ? null : Parse(files.ClientKey, static file => file);

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Options;
+using WebEtcd.Node.Spans;
 using WebEtcd.Node.Tls;
 using WebEtcd.Peers;
 using WebEtcd.Shared.Connections;
@@ -122,6 +123,18 @@ public sealed class TrustTests : IDisposable
         SslClientAuthenticationOptions tls = ServerTrust.CreateOptions(authorities: null);
         tls.CertificateChainPolicy = new ClientTls(trust.AuthorityFile).Read().CertificateChainPolicy;
         tls.RemoteCertificateValidationCallback = isStore ? S3Certificate.Verify : tls.RemoteCertificateValidationCallback;
+
+        Assert.Equal(isAccepted, (await RequestAsync(trust, tls, "127.0.0.1")).IsAccepted);
+    }
+
+    [Theory]
+    [InlineData("the root", true)]
+    [InlineData("a certificate for mail with wider application policies", false)]
+    public async Task The_key_usage_counts_for_a_collector_without_a_CA_file(string name, bool isAccepted)
+    {
+        using TrustCase trust = new(name);
+        SslClientAuthenticationOptions tls = CollectorTls.Load(new CollectorFiles(null, null, null));
+        tls.CertificateChainPolicy = new ClientTls(trust.AuthorityFile).Read().CertificateChainPolicy;
 
         Assert.Equal(isAccepted, (await RequestAsync(trust, tls, "127.0.0.1")).IsAccepted);
     }
