@@ -106,12 +106,9 @@ internal sealed class MigrationRun(int seed, Migration pair, bool canRestore)
     private async Task ReadAtCopyAsync()
     {
         string value = await PutAsync("k/read");
-        if (_forwards)
-        {
-            TimeSpan timeout = pair.Link.IsCut ? TimeSpan.FromMilliseconds(200) : RootClient.Timeout;
-            Answer<RangeResponse> read = await Copy.TryAsync("KV/Range", new RangeRequest { Key = Bytes("k/read") }, RangeResponse.Parser, timeout);
-            Assert.True(!read.IsOk || read.Value.Kvs.SingleOrDefault()?.Value.ToStringUtf8() == value, $"a linearizable read is stale: {read}");
-        }
+        TimeSpan timeout = pair.Link.IsCut ? TimeSpan.FromMilliseconds(200) : RootClient.Timeout;
+        Answer<RangeResponse> read = await Copy.TryAsync("KV/Range", new RangeRequest { Key = Bytes("k/read") }, RangeResponse.Parser, timeout);
+        Assert.True(!read.IsOk || read.Value.Kvs.SingleOrDefault()?.Value.ToStringUtf8() == value, $"a linearizable read is stale: {read}");
     }
 
     private async Task CompactAsync()
