@@ -25,7 +25,7 @@ internal sealed class MessageMemory(MemoryBudget budget, MemoryGate gate, TimePr
     private static readonly TimeSpan WaitInterval = TimeSpan.FromMilliseconds(20);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<HubCaller, long> _bytesOfCallers = [];
+    private readonly Dictionary<HubCaller, (long All, long Complete)> _bytesOfCallers = [];
     private long _usedBytes;
 
     private enum Stage
@@ -43,8 +43,13 @@ internal sealed class MessageMemory(MemoryBudget budget, MemoryGate gate, TimePr
     {
         lock (_lock)
         {
-            long otherBytes = _bytesOfCallers.GetValueOrDefault(hold.Caller) - hold.Bytes;
-            if (bytes > hold.Bytes && (hold.IsDisposed || !Fits(hold, bytes, otherBytes, stage)))
+            (long allBytes, long completeBytes) = _bytesOfCallers.GetValueOrDefault(hold.Caller);
+            long otherBytes = allBytes - hold.Bytes;
+            long otherCompleteBytes = completeBytes - (hold.IsComplete ? hold.Bytes : 0);
+
+            // A page that polls receives its next message while its text is decoded, and a refusal would close its connection.
+            long competingBytes = stage == Stage.Unfinished ? otherBytes - otherCompleteBytes : otherBytes;
+            if (bytes > hold.Bytes && (hold.IsDisposed || !Fits(hold, bytes, competingBytes, stage)))
             {
                 return false;
             }
@@ -53,7 +58,8 @@ internal sealed class MessageMemory(MemoryBudget budget, MemoryGate gate, TimePr
             budget.Clients.Release(hold.Bytes);
             Volatile.Write(ref _usedBytes, _usedBytes + bytes - hold.Bytes);
             hold.Bytes = bytes;
-            _bytesOfCallers[hold.Caller] = otherBytes + bytes;
+            hold.IsComplete = stage == Stage.Complete;
+            _bytesOfCallers[hold.Caller] = (otherBytes + bytes, otherCompleteBytes + (hold.IsComplete ? bytes : 0));
             if (otherBytes + bytes == 0)
             {
                 _bytesOfCallers.Remove(hold.Caller);
@@ -125,6 +131,9 @@ internal sealed class MessageMemory(MemoryBudget budget, MemoryGate gate, TimePr
 
         /// <summary>Changed only under the lock of the memory.</summary>
         public long Bytes { get; set; }
+
+        /// <summary>Changed only under the lock of the memory.</summary>
+        public bool IsComplete { get; set; }
 
         public bool IsDisposed => _isDisposed;
 

@@ -84,6 +84,21 @@ public sealed class MessageMemoryTests
         Assert.Equal(fits, await HoldOf("one").TryHoldTextAsync(bytes, Cancellation));
     }
 
+    [Fact]
+    public async Task A_complete_text_leaves_its_caller_the_half_for_the_next_message()
+    {
+        MessageMemory.Hold text = HoldOf("one");
+        Assert.True(await text.TryHoldTextAsync(Half / 2, Cancellation));
+
+        Assert.False(HoldOf("one").TryHoldPieces(1));
+        Assert.True(HoldOf("one").TryHold(MessageMemory.MarginBytes));
+
+        text.Dispose();
+
+        Assert.True(HoldOf("one").TryHold(Half - MessageMemory.MarginBytes));
+        Assert.False(HoldOf("one").TryHold(1));
+    }
+
     [Theory]
     [InlineData(0, true)]
     [InlineData(1, false)]
