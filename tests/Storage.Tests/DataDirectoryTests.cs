@@ -23,6 +23,8 @@ public sealed class DataDirectoryTests
         _disk.Open(Path.Combine(path, file), DiskOpenMode.CreateNew).Dispose();
         StorageException error = Assert.Throws<StorageException>(Open);
         Assert.Contains("webetcd snapshot restore", error.Message, StringComparison.Ordinal);
+        Assert.Contains("--name and --initial-advertise-peer-urls", error.Message, StringComparison.Ordinal);
+        Assert.Contains("one --initial-cluster that lists every member", error.Message, StringComparison.Ordinal);
         Assert.Single(_disk.Files());
     }
 

@@ -130,7 +130,8 @@ public static class ForeignFiles
             (hasOwnData: false, _) =>
                 "holds the data of an etcd server, which is kept as it is. "
                     + $"If etcd was shut down cleanly, create a new directory with 'webetcd snapshot restore {Path.Combine(snap, "db")} "
-                    + "--skip-hash-check --data-dir <new>', from the same file for all members. "
+                    + "--skip-hash-check --data-dir <new>', and add this member's --name and --initial-advertise-peer-urls. "
+                    + "All members must restore the same file, with one --initial-cluster that lists every member. "
                     + "After a crash that file may lack the last writes: then run etcd on it, "
                     + "and restore a backup taken with 'etcdctl snapshot save'",
             (_, hasOwnLog: true) =>
