@@ -16,6 +16,7 @@ using WebEtcd.Dashboard.Streams;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Messages;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Dashboard;
@@ -73,6 +74,7 @@ public static class DashboardServices
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<AssetStore>();
         services.AddSingleton<ClusterHistory>();
+        services.TryAddSingleton<Ledger>();
         services.TryAddSingleton<FileConversions>();
         services.TryAddSingleton<RunService>();
         services.AddSingleton<MetricBoardCache>();

@@ -1,3 +1,4 @@
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.StateMachine.Lease;
 using WebEtcd.StateMachine.Mvcc;
@@ -68,13 +69,14 @@ public sealed class PendingRestore : IRevisionVisitor
     }
 
     /// <param name="store">The store of the records.</param>
+    /// <param name="memory">Limits the check of a store whose index was dropped; null for no limit.</param>
     /// <exception cref="StoreMismatchException">The tables do not match the records.</exception>
-    public PreparedRestore Finish(IRevisionStore store)
+    public PreparedRestore Finish(IRevisionStore store, MemoryBudget? memory = null)
     {
         ArgumentNullException.ThrowIfNull(store);
         DropIndexIfTooLarge();
         _restorer.Finish(store, (_tables.Origins?.Numbers ?? []).ToHashSet());
-        RequireDigest(store);
+        RequireDigest(store, memory);
         if (!_restorer.HasIndex)
         {
             RestoredLeases.CheckIds(_tables.Leases.Select(static row => row.Id));
@@ -86,14 +88,14 @@ public sealed class PendingRestore : IRevisionVisitor
     }
 
     /// <summary>Also without an index, because a snapshot must be rejected before it replaces the receiver's own store.</summary>
-    private void RequireDigest(IRevisionStore store)
+    private void RequireDigest(IRevisionStore store, MemoryBudget? memory)
     {
         if (_tables.LiveKeys is not { } expected)
         {
             return;
         }
 
-        KeyDigest found = _restorer.HasIndex ? _restorer.Index.Digest : DigestScan.Run(store, _restorer);
+        KeyDigest found = _restorer.HasIndex ? _restorer.Index.Digest : DigestScan.Run(store, _restorer, memory);
         if (found != KeyDigest.Of(expected))
         {
             string difference = found.Count == expected.Count ? "other revisions of them" : $"{found.Count}";

@@ -183,7 +183,7 @@ public sealed class HoleTests
             using IncomingSnapshot incoming = SnapshotReceiver.Transfer(stored, receiver.Storage, 7000, createVisitor: () =>
                 receiver.Machine.BeginRestore(stored.Manifest.Tables, stored.Manifest.AppliedIndex, () => maxIndexBytes));
             incoming.Complete();
-            return incoming.Read(((PendingRestore)incoming.Records!).Finish);
+            return incoming.Read(store => ((PendingRestore)incoming.Records!).Finish(store));
         }
 
         byte[] intact = _disk.Contents(FirstFile);

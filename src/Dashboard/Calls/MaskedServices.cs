@@ -1,4 +1,4 @@
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -6,7 +6,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Dashboard.Calls;
 
 /// <summary>Excludes masked values and notes from searches, previews and lists of versions. The other methods return neither.</summary>
-internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks masks) : IKeyBrowserService
+internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Ledger ledger, Masks masks) : IKeyBrowserService
 {
     public ValueTask<FolderPage> ListFolderAsync(FolderQuery query, CallContext context) => inner.ListFolderAsync(query, context);
 
@@ -24,7 +24,8 @@ internal sealed class MaskedKeyBrowserService(IKeyBrowserService inner, Masks ma
     {
         // The name that marks a secret can follow it.
         IReadOnlyList<KeyPreview> previews = await inner.PreviewAsync(query with { MaxBytes = PreviewQuery.MaxValueBytes }, context);
-        return await ValueAdmission.RunAsync<IReadOnlyList<KeyPreview>>(() => [.. previews.Select(preview => masks.Of(preview, query.MaxBytes))], context);
+        return await ledger.InterpretAsync<IReadOnlyList<KeyPreview>>(
+            () => [.. previews.Select(preview => masks.Of(preview, query.MaxBytes))], context);
     }
 
     public IAsyncEnumerable<FindProgress> FindAsync(FindQuery query, CallContext context) => inner.FindAsync(masks.Of(query), context);
@@ -72,12 +73,12 @@ internal sealed class MaskedChangeLogService(IChangeLogService inner, Masks mask
 }
 
 /// <summary>Hides masked values that candidates of elections proclaim.</summary>
-internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Masks masks) : IQueueBrowserService
+internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Ledger ledger, Masks masks) : IQueueBrowserService
 {
     public async ValueTask<QueuePage> ListAsync(QueueQuery query, CallContext context)
     {
         QueuePage page = await inner.ListAsync(query, context);
-        return await ValueAdmission.RunAsync(() => masks.Of(page), context);
+        return await ledger.InterpretAsync(() => masks.Of(page), context);
     }
 }
 
@@ -85,11 +86,11 @@ internal sealed class MaskedQueueBrowserService(IQueueBrowserService inner, Mask
 internal sealed class GuardedKeyValueService(IKeyValueService service, PageServices pages, Masks masks)
     : RestrictedService<IKeyValueService>(service, pages), IKeyValueService
 {
-    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => await ValueAdmission.ReadAsync(
+    public async ValueTask<RangeResponse> RangeAsync(RangeRequest request, CallContext context) => await Pages.Ledger.ReadAsync(
         async () =>
         {
             RangeResponse answer = await Reading.RangeAsync(request, context);
-            return await ValueAdmission.RunAsync(() => masks.Of(answer), context);
+            return await Pages.Ledger.InterpretAsync(() => masks.Of(answer), context);
         },
         context);
 
@@ -117,8 +118,8 @@ internal sealed class GuardedKeyValueService(IKeyValueService service, PageServi
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => Changing.CompactAsync(request, context);
 
-    /// <summary>The result of a write is never refused, so it needs no seat.</summary>
-    private static ValueTask<T> MaskResultAsync<T>(Func<T> mask) => ValueThreads.RunAsync(mask, CancellationToken.None);
+    /// <summary>The result of a write is never refused, so it needs no grant.</summary>
+    private ValueTask<T> MaskResultAsync<T>(Func<T> mask) => Pages.Ledger.Threads.RunAsync(mask, CancellationToken.None);
 
     private static bool HasWrites(TxnRequest txn) => txn.Success.Concat(txn.Failure).Any(op =>
         op.RequestCase is RequestOp.RequestOneofCase.RequestPut or RequestOp.RequestOneofCase.RequestDeleteRange || (op.RequestTxn is { } nested && HasWrites(nested)));

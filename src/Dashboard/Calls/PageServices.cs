@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -35,6 +36,8 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
 
     public SecretsChoice SecretsChoice => _secretsChoice ??= new SecretsChoice(services.GetRequiredService<NavigationManager>());
 
+    public Ledger Ledger => field ??= services.GetRequiredService<Ledger>();
+
     public PageRuns Runs => new(services.GetRequiredService<RunService>(), this);
 
     public bool IsReadOnly => restrictions.IsReadOnly;
@@ -64,14 +67,14 @@ internal sealed class PageServices(IServiceProvider services, DashboardRestricti
     /// Masked prefixes stay masked.
     /// </summary>
     public IKeyBrowserService GetPreviewsWithSecrets() =>
-        new MaskedKeyBrowserService(services.GetRequiredService<IKeyBrowserService>(), new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
+        new MaskedKeyBrowserService(services.GetRequiredService<IKeyBrowserService>(), Ledger, new Masks(restrictions.MaskedPrefixes, hidesSecrets: false));
 
     /// <summary>The note of a version that the user has read and opened, with its secrets in clear; null for a masked key.</summary>
     public string? NoteOfOpenKey(ReadOnlySpan<byte> key, long revision) =>
         Masks.IsMasked(key) ? null : services.GetRequiredService<IChangeLogService>().OriginOf(revision)?.Note;
 
     /// <summary>For lists that compare versions. Only its pairs and briefs hide secrets.</summary>
-    public ValueHistory GetHistory() => new(GetKeysWithSecrets(), Masks.OfPair, Masks.IsMasked);
+    public ValueHistory GetHistory() => new(GetKeysWithSecrets(), Ledger, Masks.OfPair, Masks.IsMasked);
 
     /// <summary>Why the page must not change anything now; null if it may.</summary>
     public EtcdError? RefusalOfChanges => IsReadOnly ? ReadOnlyError : MayOnlyRead ? NoQuorum : null;

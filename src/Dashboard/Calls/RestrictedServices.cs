@@ -17,9 +17,9 @@ internal static class RestrictedServices
     {
         [typeof(IKeyValueService)] = (service, pages) => new GuardedKeyValueService((IKeyValueService)service, pages, pages.Masks),
         [typeof(IRequestTracer)] = (service, pages) => new GuardedRequestTracer((IRequestTracer)service, pages),
-        [typeof(IKeyBrowserService)] = (service, pages) => new MaskedKeyBrowserService((IKeyBrowserService)service, pages.Masks),
+        [typeof(IKeyBrowserService)] = (service, pages) => new MaskedKeyBrowserService((IKeyBrowserService)service, pages.Ledger, pages.Masks),
         [typeof(IChangeLogService)] = (service, pages) => new MaskedChangeLogService((IChangeLogService)service, pages.Masks),
-        [typeof(IQueueBrowserService)] = (service, pages) => new MaskedQueueBrowserService((IQueueBrowserService)service, pages.Masks),
+        [typeof(IQueueBrowserService)] = (service, pages) => new MaskedQueueBrowserService((IQueueBrowserService)service, pages.Ledger, pages.Masks),
     };
 
     private static readonly Dictionary<Type, Func<object, PageServices, object>> Restrictions = new()

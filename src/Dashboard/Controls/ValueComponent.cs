@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Controls;
@@ -15,6 +16,8 @@ public abstract class ValueComponent : ComponentBase, IDisposable
 
     [Inject]
     private protected IServiceProvider Services { get; set; } = null!;
+
+    private protected Ledger Ledger => Services.GetRequiredService<Ledger>();
 
     private PageUser User => field ??= Services.GetRequiredService<PageUser>();
 

@@ -1,4 +1,4 @@
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -9,7 +9,7 @@ namespace WebEtcd.Dashboard.Controls;
 /// and renders again later, so that no thread blocks while it renders.
 /// </summary>
 /// <param name="render">Renders the component again.</param>
-internal sealed class ValueWork<TKey, T>(Action render)
+internal sealed class ValueWork<TKey, T>(Ledger ledger, Action render)
     where T : class
 {
     private (TKey Key, T Result)? _done;
@@ -27,7 +27,7 @@ internal sealed class ValueWork<TKey, T>(Action render)
         if (ResultOf(key) is null && Completion.IsCompleted)
         {
             _done = null;
-            ValueTask<T> running = ValueAdmission.RunAsync(work, call);
+            ValueTask<T> running = ledger.InterpretAsync(work, call);
             if (running.IsCompletedSuccessfully)
             {
                 (_done, Refusal) = ((key, running.Result), null);

@@ -9,7 +9,6 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -48,7 +47,7 @@ internal static class ValueEndpoint
             }
 
             ContentDispositionHeaderValue disposition = new("attachment");
-            disposition.SetHttpFileName(await ValueAdmission.RunAsync(() => FileName(key, pair.Value.Memory), user.Call(aborted)));
+            disposition.SetHttpFileName(await services.Ledger.InterpretAsync(() => FileName(key, pair.Value.Memory), user.Call(aborted)));
             http.Response.Headers.ContentDisposition = disposition.ToString();
             http.Response.ContentType = "application/octet-stream";
             http.Response.ContentLength = pair.Value.Length;

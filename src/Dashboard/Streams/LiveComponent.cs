@@ -6,6 +6,7 @@ using WebEtcd.Dashboard.Cluster;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Logic.Cluster;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -52,6 +53,8 @@ public abstract class LiveComponent : ComponentBase, IAsyncDisposable
 
     /// <inheritdoc cref="PageUser.Rights"/>
     private protected PageRights UserRights => _user.Rights;
+
+    private protected Ledger Ledger => ServicesOfCircuit.Ledger;
 
     private PageServices ServicesOfCircuit => _pageServices ??= Services.GetRequiredService<PageServices>();
 

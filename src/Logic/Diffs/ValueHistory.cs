@@ -1,18 +1,20 @@
 using Google.Protobuf;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Diffs;
 
-/// <summary>Reads values at earlier revisions, with the rights of the user. Call it within the <see cref="ValueAdmission"/>.</summary>
+/// <summary>Reads values at earlier revisions, with the rights of the user. Call it within <see cref="Ledger.ReadAsync"/>.</summary>
 /// <param name="hide">Hides the secrets of two values that are compared; null to show them.</param>
 /// <param name="isMasked">Whether <paramref name="keys"/> returns a mask in place of the values of a key; null if it never does.</param>
-internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null, Func<ReadOnlySpan<byte>, bool>? isMasked = null)
+internal sealed class ValueHistory(IKeyValueService keys, Ledger ledger, PairMask? hide = null, Func<ReadOnlySpan<byte>, bool>? isMasked = null)
 {
     /// <summary>Limit of the values read for one page of changes. Later changes show no difference until they are opened.</summary>
     private const int MaxBytes = 4 * 1024 * 1024;
+
+    public Ledger Ledger => ledger;
 
     /// <summary>Whether the value before a change is compacted. The oldest revision that can be read is the revision of the compaction.</summary>
     public static bool IsOldValueCompacted(RecordedChange change, long compacted) => change.Kind != ChangeKind.Created && change.Place.Revision <= compacted;
@@ -51,9 +53,9 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
     /// <returns>The differences, in the order of the keys; null for equal values, and for keys that were not read because of <see cref="MaxBytes"/>.</returns>
     public Task<IReadOnlyList<DiffBrief?>> BriefAsync(IEnumerable<(ReadOnlyMemory<byte> Key, long Before, long After)> comparisons, CallContext call)
     {
-        // All keys share one admission, so that a list waits at most once.
+        // All keys share one grant, so that a list waits at most once.
         (ReadOnlyMemory<byte>, long, long)[] all = [.. comparisons];
-        return ValueAdmission.ReadAsync(() => ReadBriefsAsync(all, call), call);
+        return ledger.ReadAsync(() => ReadBriefsAsync(all, call), call);
     }
 
     private async Task<IReadOnlyList<DiffBrief?>> ReadBriefsAsync((ReadOnlyMemory<byte>, long, long)[] comparisons, CallContext call)
@@ -79,28 +81,28 @@ internal sealed class ValueHistory(IKeyValueService keys, PairMask? hide = null,
     /// <summary>Compares two values of a key as a page may show them.</summary>
     public async Task<ValueDiff> CompareAsync(ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call)
     {
-        // Two steps, because a comparison that needs the turn for large trees is repeated, and hiding can be slow.
+        // Two steps, because a comparison that needs the value thread is repeated, and hiding can be slow.
         (before, after) = await HideAsync(key, before, after, call);
-        return await ValueAdmission.RunAsync(() => ValueDiff.Of(before, after), call);
+        return await ledger.InterpretAsync(() => ValueDiff.Of(before, after), call);
     }
 
     private async Task<(DiffBrief? Brief, int Bytes)> ReadBriefAsync(ReadOnlyMemory<byte> key, long earlier, long later, CallContext call)
     {
         (ByteString? before, ByteString? after) = await ReadPairAsync(key, earlier, later, call);
-        return (await ValueAdmission.RunAsync(() => DiffBrief.Of(before, after), call), (before?.Length ?? 0) + (after?.Length ?? 0));
+        return (await ledger.InterpretAsync(() => DiffBrief.Of(before, after), call), (before?.Length ?? 0) + (after?.Length ?? 0));
     }
 
     private ValueTask<(ByteString? Before, ByteString? After)> HideAsync(
         ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call) =>
-        ValueAdmission.RunAsync(() => hide?.Invoke(key.ToArray(), before, after) ?? (before, after), call);
+        ledger.InterpretAsync(() => hide?.Invoke(key.ToArray(), before, after) ?? (before, after), call);
 
     private async Task<KeyValue?> ReadVersionAsync(ReadOnlyMemory<byte> key, long revision, CallContext call)
     {
         // Serializable: this member has applied the revision already, so a read index would only cost time.
-        ValueAdmission.Expect(key.Length);
+        Grant.Expect(key.Length);
         RangeRequest range = new() { Key = ByteString.CopyFrom(key.Span), Revision = revision, Serializable = true };
         KeyValue? version = (await keys.RangeAsync(range, call)).Kvs.FirstOrDefault();
-        ValueAdmission.Expect(version?.Value.Length ?? 0);
+        Grant.Expect(version?.Value.Length ?? 0);
         return version;
     }
 }

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Work;
 
 namespace WebEtcd.Logic.Files;
 
@@ -154,8 +155,9 @@ internal static class KeyFiles
         {
             return YamlKeys.Read(text, mostBytes) is { HasValues: true } keys ? keys : null;
         }
-        catch (InvalidDataException)
+        catch (InvalidDataException) when (Grant.Current is not { CanGrow: true })
         {
+            // With a small grant, the cause may be its limit. The conversion is then repeated.
             return null;
         }
     }

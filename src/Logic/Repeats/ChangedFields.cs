@@ -116,7 +116,7 @@ internal sealed class ChangedFields
 
     private void CompareFields(JsonElement left, JsonElement right, FieldPath path, bool isBookkeeping)
     {
-        // The table is dropped after each object, so it only needs the turn.
+        // The table is dropped after each object, so it only needs a grant.
         ValueBudget.Hold((long)right.GetPropertyCount() * BytesPerName);
         var others = right.EnumerateObject().ToDictionary(static field => field.Name, static field => field.Value);
         foreach (JsonProperty field in left.EnumerateObject())

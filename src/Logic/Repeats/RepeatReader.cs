@@ -1,5 +1,5 @@
 using Google.Protobuf;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -7,7 +7,7 @@ using WebEtcd.Shared.Services;
 namespace WebEtcd.Logic.Repeats;
 
 /// <summary>Finds out what keeps changing in a key, by comparing its last versions. It reads them with the rights of the caller.</summary>
-public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService browser, TimeProvider time)
+public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService browser, Ledger ledger, TimeProvider time)
 {
     /// <summary>Values are read and decoded on request, so only for the first keys of a list.</summary>
     private const int MaxKeys = 10;
@@ -35,7 +35,7 @@ public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService brows
         try
         {
             // On the thread pool, because the caller may be the circuit of a page.
-            return await Task.Run(() => ValueAdmission.ReadAsync(() => CompareVersionsAsync(key, context), context), context.Cancellation);
+            return await Task.Run(() => ledger.ReadAsync(() => CompareVersionsAsync(key, context), context), context.Cancellation);
         }
         catch (EtcdException error) when (error.Error.Code is StatusCode.OutOfRange or StatusCode.PermissionDenied)
         {
@@ -46,7 +46,7 @@ public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService brows
     private async Task<Repeat?> CompareVersionsAsync(ReadOnlyMemory<byte> key, CallContext context)
     {
         List<ReadOnlyMemory<byte>> values = await ReadVersionsAsync(key, context);
-        return values.Count == 0 ? null : await ValueAdmission.RunAsync(() => Repeat.Of(values), context);
+        return values.Count == 0 ? null : await ledger.InterpretAsync(() => Repeat.Of(values), context);
     }
 
     /// <summary>Returns the newest values with no deletion between them, newest first.</summary>
@@ -63,7 +63,7 @@ public sealed class RepeatReader(IKeyValueService keys, IKeyBrowserService brows
                 break;
             }
 
-            ValueAdmission.Expect(bytes);
+            Grant.Expect(bytes);
             var request = new RangeRequest
             {
                 Key = ByteString.CopyFrom(key.Span),

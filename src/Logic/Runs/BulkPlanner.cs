@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
@@ -24,7 +25,8 @@ internal sealed record KeyRules(WriteRights Rights, Func<byte[], bool> IsMasked)
     public const int LeastMostKeys = 10_000;
 
     /// <summary>The most keys of one plan, which depends on the memory.</summary>
-    public int MostKeys { get; init; } = LeastMostKeys;
+    /// <remarks>A plan with more keys than a small grant allows is repeated with the largest one.</remarks>
+    public int MostKeys { get => Grant.Current is { CanGrow: true } ? Math.Min(field, LeastMostKeys) : field; init; } = LeastMostKeys;
 
     /// <inheritdoc cref="RunLimits.WrittenBytes"/>
     public long MostWrittenBytes { get; init; } = long.MaxValue;

@@ -2,7 +2,6 @@ using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -21,7 +20,8 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     public async Task<ExportedFile> ExportAsync(byte[] folder, KeyFileFormat format, bool isRelative, long revision, CallContext call)
     {
         KeyExport export = await KeyExport.ReadAsync(keys, new KeyScope(folder, [], revision, [(folder, true)]), conversions.MostBytes, call);
-        byte[] content = await ValueThreads.RunAsideAsync(() => export.Write(format, isRelative, conversions.MostTextBytes), call.Cancellation);
+        byte[] content = await conversions.Ledger.Threads.RunLongAsync(
+            () => export.Write(format, isRelative, conversions.MostTextBytes), call.Cancellation);
         return new ExportedFile(KeyFiles.NameOf(format, folder), content, export.Values.Count, export.Revision);
     }
 
@@ -32,11 +32,11 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
         string fileName, byte[] content, byte[] folder, ImportOptions options, CallContext call)
     {
         ArgumentNullException.ThrowIfNull(options);
-        KeyFile file = await ValueThreads.RunAsideAsync(() => KeyFiles.Read(fileName, content, conversions.MostBytes), call.Cancellation);
+        KeyFile file = await conversions.ParseAsync(fileName, content, call);
         FolderChange target = options.From is { } from ? new FolderChange(from, folder) : FolderChange.Of(file, folder);
         BulkPlanner planner = new(keys, await runs.RulesAsync(call));
         BulkPlan plan = options.Prunes ? await planner.PruneAsync(file, target, call) : await planner.ImportAsync(file, target, options.Overwrites, call);
-        return (await new SyntaxMarks(keys) { MarksNewKeys = options.IsDryRun }.AddToAsync(plan, call), file);
+        return (await new SyntaxMarks(keys, conversions.Ledger) { MarksNewKeys = options.IsDryRun }.AddToAsync(plan, call), file);
     }
 
     /// <summary>Describes the plan of an import, or another plan with new values.</summary>
@@ -47,7 +47,7 @@ internal sealed class FolderTransfer(IKeyValueService keys, RunService runs, Fil
     {
         // The output of scripts often ends up in logs.
         PairMask hide = (key, before, after) => HiddenPair.Of(key, before, after, isReplacement: plan.Kind == RunKind.Replace);
-        ValueHistory history = new(keys, options.ShowsSecrets ? null : hide);
+        ValueHistory history = new(keys, conversions.Ledger, options.ShowsSecrets ? null : hide);
         List<ImportedKey> described = [];
         long comparedBytes = 0;
         long characters = 0;

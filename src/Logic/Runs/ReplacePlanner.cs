@@ -3,7 +3,7 @@ using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Search;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
@@ -28,14 +28,14 @@ internal sealed record ReplacePlan(BulkPlan Plan, IReadOnlyList<byte[]> Binary);
 
 /// <summary>Plans to replace a text in many values. Reads with the rights of the user, and writes nothing.</summary>
 /// <param name="keys">Reads values with their secrets.</param>
-internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService browser, KeyRules rules)
+internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService browser, KeyRules rules, Ledger ledger)
 {
     private const int KeysPerRead = 32;
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>The first step. It may take long, but little memory, so it needs no turn among the conversions of files.</summary>
+    /// <summary>The first step. It may take long, so it runs as a search, and not with the grant of the plan.</summary>
     /// <exception cref="EtcdException">The pattern is invalid or too slow, too many values match, or a folder is not readable.</exception>
     public async Task<ReplaceSearch> FindAsync(ReplaceAction action, CallContext call)
     {
@@ -81,7 +81,8 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
     public async Task<ReplacePlan> PlanAsync(ReplaceSearch search, int mostBytes, CallContext call)
     {
         ReplaceAction wanted = search.Action;
-        TextReplacer replacer = await ValueThreads.RunAsideAsync(
+        Grant.Expect(wanted.IsPattern ? WorkKind.PatternBytes : 0);
+        TextReplacer replacer = await ledger.Threads.RunLongAsync(
             () => new TextReplacer(wanted.Find, wanted.Replacement, wanted.IsPattern, wanted.MatchesCase, TimeLimit)
             {
                 MatchesWholeWords = wanted.WholeWords,
@@ -128,7 +129,7 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
                 return;
             }
 
-            await ValueThreads.RunAsideAsync(() => PlanKeys(pairs.OfType<KeyValue>()), call.Cancellation);
+            await ledger.Threads.RunLongAsync(() => PlanKeys(pairs.OfType<KeyValue>()), call.Cancellation);
         }
 
         foreach (byte[][] chunk in search.Names.Chunk(KeysPerRead))

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Files;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
@@ -8,7 +9,7 @@ namespace WebEtcd.Logic.Runs;
 
 /// <summary>Makes the dry run of a recorded action. Reads with the rights of the user, and writes nothing.</summary>
 /// <param name="keys">Reads values with their secrets.</param>
-internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, ILeaseService leases, KeyRules rules)
+internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, ILeaseService leases, KeyRules rules, Ledger ledger)
 {
     /// <summary>Plans the rest of an unfinished run.</summary>
     /// <exception cref="EtcdException">The run goes on, it needs its file, or its keys cannot be read.</exception>
@@ -60,7 +61,10 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
 
     private async Task<BulkPlan> PlanReplacementAsync(ReplaceAction action, CallContext call)
     {
-        ReplacePlanner planner = new(keys, browser, rules);
+        ReplacePlanner planner = new(keys, browser, rules, ledger);
+
+        // The plan had the limits of a file when it began, and must not be refused now.
+        Grant.Expect(KeyFile.LargestBytes);
         return (await planner.PlanAsync(await planner.FindAsync(action, call), KeyFile.LargestBytes, call)).Plan;
     }
 }

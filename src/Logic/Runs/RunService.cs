@@ -136,6 +136,11 @@ internal sealed class RunService(
             _runners.Add(runner);
         }
 
+        // The plan now counts among the writes, which never wait for a grant.
+        long bytes = runner.Bytes;
+        budget.ApiWork.Take(bytes);
+        runner.Ended.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(() => budget.ApiWork.Release(bytes));
+
         // The thread of a page ends with its circuit.
         _ = Task.Run(() => RunToEndAsync(runner, call.WithCancellation(CancellationToken.None)), CancellationToken.None);
         return runner;

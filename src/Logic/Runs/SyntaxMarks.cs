@@ -1,7 +1,7 @@
 using System.Text;
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -11,7 +11,7 @@ namespace WebEtcd.Logic.Runs;
 
 /// <summary>Marks the keys of a plan whose new values are not valid JSON, YAML, TOML or XML, although their readers expect that.</summary>
 /// <param name="keys">Reads values with their secrets, and keeps none.</param>
-internal sealed class SyntaxMarks(IKeyValueService keys)
+internal sealed class SyntaxMarks(IKeyValueService keys, Ledger ledger)
 {
     private const int KeysPerRead = 32;
 
@@ -33,7 +33,7 @@ internal sealed class SyntaxMarks(IKeyValueService keys)
         KeyReader sources = plan.RestoredRevision is { } restored ? new(keys, restored) : current;
         foreach (int[] chunk in Enumerable.Range(0, marked.Length).Where(i => IsChecked(marked[i])).Chunk(KeysPerRead))
         {
-            PlannedKey[] checkedKeys = await ValueAdmission.ReadAsync(() => MarkAsync([.. chunk.Select(i => marked[i])], current, sources, call), call);
+            PlannedKey[] checkedKeys = await ledger.ReadAsync(() => MarkAsync([.. chunk.Select(i => marked[i])], current, sources, call), call);
             foreach ((int i, PlannedKey key) in chunk.Zip(checkedKeys))
             {
                 marked[i] = key;
@@ -48,20 +48,21 @@ internal sealed class SyntaxMarks(IKeyValueService keys)
         ? MarksNewKeys && key.Value is not null && FormatOfName(key.Key) is not null
         : key.Change == PlannedChange.Changed || key is { Change: PlannedChange.Forbidden, Value: not null };
 
-    private static async Task<PlannedKey[]> MarkAsync(PlannedKey[] chunk, KeyReader current, KeyReader sources, CallContext call)
+    private async Task<PlannedKey[]> MarkAsync(PlannedKey[] chunk, KeyReader current, KeyReader sources, CallContext call)
     {
         Queue<ByteString?> before = await ReadAsync(current, chunk.Where(key => key.ModRevision > 0).Select(key => key.Key), call);
         Queue<ByteString?> after = await ReadAsync(sources, chunk.Where(key => key.Value is null).Select(key => key.Source ?? key.Key), call);
         (PlannedKey Key, ByteString? Before, ByteString? After)[] changes =
             [.. chunk.Select(key => (key, key.ModRevision > 0 ? before.Dequeue() : null, key.Value ?? after.Dequeue()))];
-        return await ValueAdmission.RunAsync(() => Array.ConvertAll(changes, change => Mark(change.Key, change.Before, change.After)), call);
+        return await ledger.InterpretAsync(() => Array.ConvertAll(changes, change => Mark(change.Key, change.Before, change.After)), call);
     }
 
     private static async Task<Queue<ByteString?>> ReadAsync(KeyReader reader, IEnumerable<byte[]> names, CallContext call)
     {
-        static ByteString ValueOf(KeyValue kv)
+        long bytes = 0;
+        ByteString ValueOf(KeyValue kv)
         {
-            ValueAdmission.Expect(kv.Value.Length);
+            Grant.Expect(bytes += kv.Value.Length);
             return kv.Value;
         }
 

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 
 namespace WebEtcd.Logic.Search;
@@ -19,8 +21,17 @@ internal sealed partial class LinearRegex
     // The engine does not show its mode. So its allocations are counted, and must stay far below that.
     private const int MaxTimedBytes = 10_000_000;
 
+    // What a character adds to the automaton of a short expression if it leads to a new state.
+    private const int BytesPerCharacter = 1024;
+
+    // Only a timeout stops the engine, which keeps its automaton. So with a small grant it runs in slices, and is measured between them.
+    private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
+
+    private readonly long _grantBytes = Math.Min(Grant.Current?.Bytes ?? long.MaxValue, WorkKind.PatternBytes);
+    private readonly TimeSpan _timeout;
     private readonly Regex _timed;
     private long _timedBytes;
+    private long _allBytes;
 
     /// <exception cref="ArgumentException">The expression is invalid.</exception>
     /// <exception cref="NotSupportedException">The expression is too large, or needs backtracking.</exception>
@@ -34,7 +45,8 @@ internal sealed partial class LinearRegex
         // Without \Z, the engine uses a faster loop that reads a character twice when it checks the timeout, and can skip the last one.
         // The line break ends a comment, and (?x) makes it mean nothing else.
         AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", MaxStates * AnchorFactor);
-        _timed = new Regex($"(?:{pattern}(?x)\n)(?:\\Z|)", options | RegexOptions.NonBacktracking, timeout);
+        _timed = new Regex($"(?:{pattern}(?x)\n)(?:\\Z|)", options | RegexOptions.NonBacktracking, IsLimited ? Slice : timeout);
+        _timeout = timeout;
         States = (int)Math.Min(MaxStates, RepetitionCount().Matches(pattern).Aggregate(
             (double)pattern.Length, (states, count) => states * Math.Max(1, double.Parse(count.ValueSpan, CultureInfo.InvariantCulture))));
     }
@@ -45,31 +57,56 @@ internal sealed partial class LinearRegex
     /// <summary>The expression without a timeout: for short texts, and for the groups of a match that <see cref="Find"/> has found.</summary>
     public Regex Untimed => field ??= new Regex(_timed.ToString(), _timed.Options, Regex.InfiniteMatchTimeout);
 
+    /// <summary>Whether the automaton could outgrow the grant.</summary>
+    private bool IsLimited => _grantBytes < WorkKind.PatternBytes;
+
     /// <summary>Returns the first match at or after <paramref name="start"/>, or null.</summary>
-    /// <exception cref="EtcdException">The expression is too complex for a text of this length.</exception>
+    /// <exception cref="EtcdException">The expression is too complex for a text of this length, or for its grant.</exception>
     public (int Index, int Length)? Find(ReadOnlySpan<char> text, int start = 0)
     {
-        if (text.Length <= MaxUntimedWork / States)
+        // Nothing stops an untimed search, so its text must be short enough for the rest of the grant.
+        long untimedCharacters = Math.Min(MaxUntimedWork / States, IsLimited ? (_grantBytes - _allBytes) / BytesPerCharacter : int.MaxValue);
+        bool isTimed = text.Length > untimedCharacters;
+        Regex regex = isTimed ? _timed : Untimed;
+        long startedAt = isTimed ? Stopwatch.GetTimestamp() : 0;
+        while (true)
         {
-            return First(Untimed, text, start);
-        }
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            bool hasEnded = TryFirst(regex, text, start, out (int Index, int Length)? match);
+            long bytes = GC.GetAllocatedBytesForCurrentThread() - before;
+            _timedBytes += isTimed ? bytes : 0;
+            _allBytes += bytes;
+            if (IsLimited && (_allBytes > _grantBytes || _timedBytes > MaxTimedBytes))
+            {
+                throw SearchPattern.Invalid(
+                    "This expression needs more memory than the member has free. Make it simpler, or give the member more memory.");
+            }
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        (int Index, int Length)? match;
+            if (_timedBytes > MaxTimedBytes || (!hasEnded && (!IsLimited || Stopwatch.GetElapsedTime(startedAt) >= _timeout)))
+            {
+                throw SearchPattern.TooSlow();
+            }
+
+            if (hasEnded)
+            {
+                return match;
+            }
+        }
+    }
+
+    /// <summary>Returns false after the timeout.</summary>
+    private static bool TryFirst(Regex regex, ReadOnlySpan<char> text, int start, out (int Index, int Length)? match)
+    {
         try
         {
-            match = First(_timed, text, start);
+            match = First(regex, text, start);
+            return true;
         }
         catch (RegexMatchTimeoutException)
         {
-            throw SearchPattern.TooSlow();
+            match = null;
+            return false;
         }
-        finally
-        {
-            _timedBytes += GC.GetAllocatedBytesForCurrentThread() - before;
-        }
-
-        return _timedBytes <= MaxTimedBytes ? match : throw SearchPattern.TooSlow();
     }
 
     private static (int Index, int Length)? First(Regex regex, ReadOnlySpan<char> text, int start)

@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Memory;
 
 namespace WebEtcd.Logic.Values;
@@ -11,14 +12,16 @@ internal static class Interpretation
     private static readonly AsyncLocal<ValueHost?> HostOfFlow = new();
 
     /// <summary>Until a server connects its own, a failure still leaves a trace. Its message may quote a value.</summary>
-    private static ValueHost s_host = new(MemoryBudget.OfProcess(), static error => Console.Error.WriteLine($"Cannot interpret a value: {error.GetType()}"));
-
-    public static MemoryBudget Memory => Host.Memory;
+    private static ValueHost s_host = new(
+        new Ledger(MemoryBudget.OfProcess(), TimeProvider.System),
+        static error => Console.Error.WriteLine($"Cannot interpret a value: {error.GetType()}"));
 
     /// <summary>The bytes that the work on one value may hold now.</summary>
-    public static long BudgetBytes => Memory.Largest(Ceilings.Value);
+    public static long BudgetBytes => Threads.ValueBytes;
 
-    private static ValueHost Host => HostOfFlow.Value ?? s_host;
+    public static ValueHost Host => HostOfFlow.Value ?? s_host;
+
+    private static WorkThreads Threads => WorkThreads.Current ?? Host.Ledger.Threads;
 
     /// <summary>Sets the host of the process.</summary>
     public static void Connect(ValueHost host) => s_host = host;
@@ -26,9 +29,9 @@ internal static class Interpretation
     /// <summary>Sets the host of the calling code and its tasks, until the result is disposed.</summary>
     public static IDisposable Use(Func<ValueHost, ValueHost> change)
     {
-        ValueHost? earlier = HostOfFlow.Value;
+        EarlierHost earlier = new(HostOfFlow.Value);
         HostOfFlow.Value = change(Host);
-        return new Seat(() => HostOfFlow.Value = earlier);
+        return earlier;
     }
 
     /// <inheritdoc cref="Run{TState, T}"/>
@@ -36,7 +39,7 @@ internal static class Interpretation
         Run((work, fallback), static calls => calls.work(), static (calls, reason) => calls.fallback(reason));
 
     /// <summary>Runs the work within a budget. A nested call shares the budget of the outer one, and leaves the fallback to it.</summary>
-    /// <remarks>Large work blocks the thread for its turn, unless <see cref="ValueAdmission.RunAsync"/> awaits it.</remarks>
+    /// <remarks>Large work blocks for the value thread, unless <see cref="Ledger.InterpretAsync"/> awaits it.</remarks>
     /// <param name="work">It may be interrupted and repeated on another thread, so it must have no side effects.</param>
     /// <param name="fallback">Runs outside the budget, so its cost must be linear, or it must call this method again.</param>
     public static T Run<TState, T>(TState state, Func<TState, T> work, Func<TState, PlainReason, T> fallback)
@@ -52,15 +55,15 @@ internal static class Interpretation
             using var budget = ValueBudget.Open(BudgetBytes);
             return work(state);
         }
-        catch (TurnNeededException) when (!ValueThreads.IsAwaited)
+        catch (ThreadNeededException) when (!WorkThreads.IsAwaited)
         {
-            return BlockForTurn(state, work, fallback);
+            return BlockForValueThread(state, work, fallback);
         }
         catch (OverBudgetException over)
         {
             reason = over.Reason;
         }
-        catch (Exception error) when (!ValueThreads.Interrupts(error))
+        catch (Exception error) when (!WorkThreads.Interrupts(error))
         {
             Host.OnFailure(error);
             reason = PlainReason.Failed;
@@ -70,13 +73,18 @@ internal static class Interpretation
     }
 
     // The pool replaces a thread that waits for a task, but not one that waits for a lock.
-    private static T BlockForTurn<TState, T>(TState state, Func<TState, T> work, Func<TState, PlainReason, T> fallback) =>
-        ValueThreads.RunInTurnAsync(() => Run(state, work, fallback), ValueThreads.Cancellation).GetAwaiter().GetResult();
+    private static T BlockForValueThread<TState, T>(TState state, Func<TState, T> work, Func<TState, PlainReason, T> fallback) =>
+        Threads.RunOnValueThreadAsync(() => Run(state, work, fallback), WorkThreads.Cancellation).GetAwaiter().GetResult();
+
+    private sealed class EarlierHost(ValueHost? host) : IDisposable
+    {
+        public void Dispose() => HostOfFlow.Value = host;
+    }
 }
 
-/// <param name="Memory">Decides the budgets and the number of seats.</param>
+/// <param name="Ledger">Serves the direct calls for short texts, which pages make while they render.</param>
 /// <param name="OnFailure">Gets each unexpected exception. Its message may quote a value.</param>
-internal sealed record ValueHost(MemoryBudget Memory, Action<Exception> OnFailure);
+internal sealed record ValueHost(Ledger Ledger, Action<Exception> OnFailure);
 
 /// <summary>Why a value is shown plainly.</summary>
 /// <param name="Text">The beginning of a sentence.</param>

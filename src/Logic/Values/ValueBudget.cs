@@ -1,3 +1,5 @@
+using WebEtcd.Logic.Work;
+
 namespace WebEtcd.Logic.Values;
 
 /// <summary>
@@ -9,7 +11,7 @@ internal sealed class ValueBudget : IDisposable
     /// <summary>The levels of a tree that is walked by recursion. Real objects have fewer.</summary>
     public const int MaxDepth = 100;
 
-    /// <summary>Larger trees and texts take the turn.</summary>
+    /// <summary>Larger trees and texts need a grant and the value thread.</summary>
     public const int SmallBytes = 2 << 20;
 
     // While two values are compared, the tree of one exists beside the finished text of the other and its own growing text.
@@ -43,7 +45,7 @@ internal sealed class ValueBudget : IDisposable
     /// <summary>The length of the longest text that may be made of one value.</summary>
     public static int MaxCharacters => (int)((s_current?._bytes ?? Interpretation.BudgetBytes) / CharacterDivisor);
 
-    /// <summary>The length of the longest text that needs no turn.</summary>
+    /// <summary>The length of the longest text that needs no grant.</summary>
     public static int SmallCharacters => SmallBytes / BytesPerCharacter;
 
     private static ValueBudget Current => s_current ?? throw new InvalidOperationException("Call this only within Interpretation.Run.");
@@ -60,11 +62,11 @@ internal sealed class ValueBudget : IDisposable
             budget.Check();
         }
 
-        ValueThreads.Count(count, budget._steps);
+        WorkThreads.Count(count, budget._steps);
     }
 
     /// <summary>Moves long work off the thread pool. It sets no limit, so it suits work whose result must be exact.</summary>
-    public static void Work(long steps) => ValueThreads.Count(steps, steps);
+    public static void Work(long steps) => WorkThreads.Count(steps, steps);
 
     public static void RequireDepth(int levels, int maxLevels = MaxDepth) => Require(levels <= maxLevels, PlainReason.TooDeep);
 
@@ -84,12 +86,13 @@ internal sealed class ValueBudget : IDisposable
         Hold(characters * BytesPerCharacter);
     }
 
-    /// <summary>Takes the turn if this much memory needs it. It sets no limit, so it suits work whose result must be exact.</summary>
+    /// <summary>Takes a grant and the value thread if this much memory needs them. It sets no limit, so it suits work whose result must be exact.</summary>
     public static void Hold(long bytes)
     {
         if (bytes > SmallBytes)
         {
-            ValueThreads.RequireTurn();
+            Grant.Expect(bytes);
+            WorkThreads.RequireValueThread();
         }
     }
 
@@ -109,7 +112,7 @@ internal sealed class ValueBudget : IDisposable
     private void Check()
     {
         _nextCheck = _steps + StepsBetweenChecks;
-        ValueThreads.Cancellation.ThrowIfCancellationRequested();
+        WorkThreads.Cancellation.ThrowIfCancellationRequested();
         Require(_steps <= Math.Max(LeastSteps, _bytes * StepsPerByte), PlainReason.TooMuchWork);
         long allocatedBytes = GC.GetAllocatedBytesForCurrentThread() - _allocatedBefore;
         Require(allocatedBytes <= _bytes * AllocationFactor, PlainReason.TooLarge);

@@ -1,33 +1,26 @@
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Api;
 
 /// <summary>
-/// Limits the pages whose answers are being made. Such a page keeps the values that it has open while it waits for anything else, and
-/// no share counts it before it is live.
+/// Admits the pages whose answers are being made. Such a page keeps the values that it has open while it waits for anything else.
+/// It also takes a hundred times as long as a put, which would otherwise wait in the pool's queue behind a whole crowd of pages.
 /// </summary>
-internal static class PageLoads
+internal sealed class PageLoads(Ledger ledger)
 {
-    /// <summary>The history of a key holds three of its values.</summary>
-    private const long BytesPerPage = 4 << 20;
+    public Task AdmitAsync(HttpContext http, RequestDelegate next) => IsPage(http.Request) ? LoadAsync(http, next) : next(http);
 
-    private const int LeastSeats = 8;
+    /// <summary>HEAD renders a page too.</summary>
+    private static bool IsPage(HttpRequest request) =>
+        (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) && request.Path.StartsWithSegments("/ui");
 
-    public static RequestDelegate Limit(RequestDelegate next) => Limit(
-        next,
-        new FairGate("pages", static () => (int)Math.Max(LeastSeats, Interpretation.Memory.Of(Ceilings.Value) / BytesPerPage), TimeProvider.System));
-
-    public static RequestDelegate Limit(RequestDelegate next, FairGate gate) =>
-        http => PageRenders.IsPage(http.Request) ? LoadAsync(http, next, gate) : next(http);
-
-    private static async Task LoadAsync(HttpContext http, RequestDelegate next, FairGate gate)
+    private async Task LoadAsync(HttpContext http, RequestDelegate next)
     {
-        using Seat? seat = await EnterAsync(http, gate);
-        if (seat is null)
+        using Grant? grant = await EnterAsync(http);
+        if (grant is null)
         {
             return;
         }
@@ -35,14 +28,14 @@ internal static class PageLoads
         // A download or a slow client must not keep other pages waiting.
         http.Response.OnStarting(() =>
         {
-            seat.Dispose();
+            grant.Dispose();
             return Task.CompletedTask;
         });
-        await next(http);
+        await ledger.Threads.RenderAsync(() => next(http), http.RequestAborted);
     }
 
     /// <summary>Returns null if it has refused the request.</summary>
-    private static async Task<Seat?> EnterAsync(HttpContext http, FairGate gate)
+    private async Task<Grant?> EnterAsync(HttpContext http)
     {
         // The cookies are not checked yet. They only tell the browsers at one address apart.
         CallContext caller = new()
@@ -53,7 +46,7 @@ internal static class PageLoads
         };
         try
         {
-            return await gate.EnterAsync(caller);
+            return await ledger.Grants.EnterAsync(http.Request.Query.ContainsKey("key") ? WorkKind.PageOfKey : WorkKind.Page, caller);
         }
         catch (EtcdException error)
         {

@@ -171,7 +171,7 @@ internal sealed class PeerInbox(
         {
             incoming.Complete();
             var restore = (PendingRestore)incoming.Records!;
-            PreparedRestore prepared = incoming.Read(restore.Finish);
+            PreparedRestore prepared = incoming.Read(store => restore.Finish(store, memory));
             memory.ArrivingIndexBytes = restore.ExpectedIndexBytes;
             Message message = WithMetadataOf(incoming.Manifest, prepared.Members, snapshotMessage);
             _isOwnedByInstaller = true;

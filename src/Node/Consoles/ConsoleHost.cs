@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services.Browsing;
@@ -52,7 +53,6 @@ internal sealed class ConsoleHost : IAsyncDisposable
         builder.Services.AddDashboard(restrictions, label);
         addSubject(builder.Services);
         _app = builder.Build();
-        Interpretation.Connect(new ValueHost(Interpretation.Memory, new ValueFailureLog(_app.Logger, TimeProvider.System).Report));
         _app.Use(_gate.RunAsync);
         _app.UseRouting();
         _app.MapDashboard();
@@ -86,6 +86,8 @@ internal sealed class ConsoleHost : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellation)
     {
         _node = Services.GetRequiredService<NodeRuntime>();
+        ValueFailureLog failures = new(_app.Logger, TimeProvider.System);
+        Interpretation.Connect(new ValueHost(Services.GetRequiredService<Ledger>(), failures.Report));
         await _app.StartAsync(cancellation);
         HostShutdown.WatchServices(Services, _node.FailStop);
     }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.SignalR;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api;
 using WebEtcd.Node.Api.Gateway;
 using WebEtcd.Node.Api.Grpc;
@@ -90,7 +91,12 @@ internal static class ApiHosting
         app.MapOperations();
         app.MapFallback("{**path}", LazyPipeline.Of(app, pipeline =>
         {
-            pipeline.Use(PageForms.AdmitAsync).Use(PageLoads.Limit).Use(PageRenders.Limit);
+            pipeline.Use(PageForms.AdmitAsync);
+            if (app.Services.GetService<Ledger>() is { } ledger)
+            {
+                pipeline.Use(new PageLoads(ledger).AdmitAsync);
+            }
+
             if (usesAuthorization)
             {
                 pipeline.UseAuthorization();

@@ -43,19 +43,17 @@ internal sealed record CoreParts(
 /// </summary>
 internal sealed class CoreServices : IDisposable
 {
-    private readonly PasswordChecker _passwords;
-
     public CoreServices(NodeRuntime node, CoreParts parts, SecurityOptions security, LimitOptions limits)
     {
         (EtcdStateMachine machine, ReadIndexCoordinator reads, TimeProvider time) = (parts.Machine, parts.Reads, parts.Clock.Time);
-        _passwords = new PasswordChecker(security.BcryptCost, time);
+        var passwords = new PasswordChecker(security.BcryptCost, time);
         var state = new StateBarrier(parts.State, reads);
         Authorizer = new Authorizer(
             machine.Auth,
             node.Tokens,
             new LocalSessions(reads.IsLeaderLost, time, security),
             new NamedTokens(machine, reads, time, security),
-            new Logins(machine.Auth, reads, _passwords, new FailedLogins(time, NullLogger<FailedLogins>.Instance)),
+            new Logins(machine.Auth, reads, passwords, new FailedLogins(time, NullLogger<FailedLogins>.Instance)),
             new SignOutList(time),
             state,
             reads);
@@ -104,9 +102,5 @@ internal sealed class CoreServices : IDisposable
 
     public LeaseService Leases { get; }
 
-    public void Dispose()
-    {
-        Leases.Dispose();
-        _passwords.Dispose();
-    }
+    public void Dispose() => Leases.Dispose();
 }

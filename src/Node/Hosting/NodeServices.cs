@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api.Grpc;
 using WebEtcd.Node.Api.Operations;
 using WebEtcd.Node.Audit;
@@ -149,6 +150,7 @@ internal static partial class NodeServices
         services.AddPart(node => node.Tokens);
         services.AddPart(node => node.Meters);
         services.AddPart(node => node.Memory);
+        services.AddSingleton<Ledger>();
         services.AddSingleton<ClientMemory>();
         services.AddSingleton(p => p.GetRequiredService<ClientMemory>().Gate);
         services.AddPart(node => node.Events);
@@ -336,7 +338,7 @@ internal static partial class NodeServices
             .. ProcessMetrics.Families(),
             .. CertificateMetrics.Families(p.GetRequiredService<NodeTls>()),
             .. LoadMetrics.Families(p.GetRequiredService<WriteAdmission>(), p.GetRequiredService<FolderGuard>()),
-            .. MemoryMetrics.Families(p.GetRequiredService<NodeRuntime>().Memory),
+            .. MemoryMetrics.Families(p.GetRequiredService<Ledger>()),
             .. p.GetService<AuditLog>() is { } audit ? AuditMetrics.Families(audit) : [],
             .. BackupMetrics.Families(p.GetRequiredService<BackupJobs>()),
             .. p.GetServices<IFollowService>().SelectMany(FollowMetrics.Families),

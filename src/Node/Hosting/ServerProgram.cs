@@ -3,6 +3,7 @@ using WebEtcd.Cli.Playground;
 using WebEtcd.Dashboard;
 using WebEtcd.Http2;
 using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api;
 using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.ClientPort;
@@ -125,6 +126,8 @@ internal static partial class ServerProgram
         builder.WebHost.UseKestrelCore();
         builder.AddNodeLogging(options.Log);
         builder.AddServer(options, new ServerProcess(memory, heap, process, guard, fatalExit), directory, playground);
+        Ledger ledger = new(memory, TimeProvider.System);
+        builder.Services.AddSingleton(ledger);
         if (playground is not null)
         {
             ParentProcess.OnEnd(signals.RequestStop);
@@ -133,7 +136,7 @@ internal static partial class ServerProgram
         try
         {
             WebApplication app = builder.Build();
-            Interpretation.Connect(new ValueHost(memory, new ValueFailureLog(app.Logger, TimeProvider.System).Report));
+            Interpretation.Connect(new ValueHost(ledger, new ValueFailureLog(app.Logger, TimeProvider.System).Report));
             string configuration = EffectiveText.ForLog(options);
             LogConfiguration(app.Logger, configuration);
             foreach (string warning in warnings)

@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Memory;
+
 namespace WebEtcd.Node.Memory;
 
 /// <summary>
@@ -125,7 +127,7 @@ internal sealed class HeapGuard(ProcessMemory process, IHeap heap, Action onFull
     }
 
     /// <summary>The rest of the limit is for code, for the buffers of the kernel, and for what is allocated until a collection begins.</summary>
-    private long LowestMarkBytes => _limitBytes / 32 * 25;
+    private long LowestMarkBytes => Ceilings.MostDataOf(_limitBytes);
 
     /// <summary>A nearly full process may use a third of its room before the next collection. Otherwise it would do nothing else.</summary>
     private long MarkAbove(long usedBytes) => Math.Max(LowestMarkBytes, usedBytes + Math.Max(_limitBytes / 32, (_limitBytes - usedBytes) / 3));

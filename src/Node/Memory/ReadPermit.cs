@@ -1,38 +1,7 @@
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Memory;
 using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Memory;
-
-/// <summary>The memory of the reads that are built whole, while they run. It bounds them however many threads the pool has. Thread-safe.</summary>
-internal sealed class RunningReads(MemoryBudget budget, TimeProvider time)
-{
-    private readonly ClientBuffers _buffers = new(new MemoryShare("running reads", budget.Largest(Ceilings.RunningReads)), time);
-
-    public MemoryShare Share => _buffers.Share;
-
-    public bool TryTake(long bytes)
-    {
-        Share.Resize(budget.Largest(Ceilings.RunningReads));
-        return _buffers.TryTake(bytes);
-    }
-
-    /// <exception cref="EtcdException">There was no memory in time.</exception>
-    public async ValueTask TakeAsync(long bytes, CancellationToken cancellation)
-    {
-        // This share has no metrics of its own.
-        budget.Responses.CountDelayed();
-        try
-        {
-            await _buffers.TakeAsync(bytes, ClientBuffers.MaxWait, cancellation);
-        }
-        catch (EtcdException)
-        {
-            budget.Responses.CountRefused();
-            throw;
-        }
-    }
-}
 
 /// <summary>
 /// Takes the memory of one read before its records leave the store. A read cannot wait in the middle. So if the memory is used up,
@@ -68,7 +37,7 @@ internal sealed class ReadPermit(RunningReads reads) : IReadMeter, IDisposable
         // A read waits only once, since it could otherwise lose its turn for ever.
         if (_hasWaited)
         {
-            reads.Share.Take(bytes - _takenBytes);
+            reads.Take(bytes - _takenBytes);
         }
         else if (!reads.TryTake(bytes - _takenBytes))
         {
@@ -95,7 +64,7 @@ internal sealed class ReadPermit(RunningReads reads) : IReadMeter, IDisposable
     {
         if (_takenBytes > 0)
         {
-            reads.Share.Release(_takenBytes);
+            reads.Release(_takenBytes);
             _takenBytes = 0;
         }
     }

@@ -4,17 +4,17 @@ using WebEtcd.Shared.Memory;
 namespace WebEtcd.Node.Memory;
 
 /// <summary>
-/// The memory of decoded requests, which can be a hundred times that of their bytes. It is a part of the share for connections. A request
-/// never waits for it, because its bytes hold the share for requests. Thread-safe.
+/// The memory of decoded requests, which can be a hundred times that of their bytes. It is a part of the APIs' work. A request never waits
+/// for it, because its bytes hold the share for requests. Thread-safe.
 /// </summary>
 internal sealed class RequestObjects(MemoryBudget budget)
 {
     /// <summary>Each open request has this much in the charge of its connection.</summary>
     public const int FreeBytes = 16 * 1024;
 
-    private long _usedBytes;
+    private readonly MemoryShare _share = new("objects of requests", 0, budget.ApiWork);
 
-    public long UsedBytes => Volatile.Read(ref _usedBytes);
+    public long UsedBytes => _share.UsedBytes;
 
     /// <returns>Null if the objects need no reservation.</returns>
     /// <exception cref="EtcdException">The objects do not fit.</exception>
@@ -25,21 +25,13 @@ internal sealed class RequestObjects(MemoryBudget budget)
             return null;
         }
 
-        long limitBytes = budget.Largest(Ceilings.RequestObjects);
-        if (Interlocked.Add(ref _usedBytes, bytes) > limitBytes)
+        _share.Resize(budget.LimitOfApiWork(Ceilings.RequestObjects, _share.UsedBytes));
+        if (bytes > budget.Largest(Ceilings.RequestObjects) || !_share.TryTake(bytes))
         {
-            Interlocked.Add(ref _usedBytes, -bytes);
             budget.Requests.CountRefused();
             throw new EtcdException(MemoryErrors.NoRoomForObjects(bytes));
         }
 
-        budget.Clients.Take(bytes);
-        return new HeldBytes(Release, bytes, watch: null);
-    }
-
-    private void Release(long bytes)
-    {
-        budget.Clients.Release(bytes);
-        Interlocked.Add(ref _usedBytes, -bytes);
+        return new HeldBytes(_share.Release, bytes, watch: null);
     }
 }

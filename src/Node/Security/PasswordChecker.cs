@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -14,13 +15,15 @@ namespace WebEtcd.Node.Security;
 /// for five minutes. The cache contains only a keyed digest of the password and its stored hash, so a changed password is not accepted from the cache. Checking
 /// an unknown user takes as long as checking a wrong password.
 /// </summary>
-internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
+internal sealed class PasswordChecker(int cost, TimeProvider time)
 {
     private static readonly TimeSpan CacheDuration = TimeSpan.FromMinutes(5);
     private static readonly EtcdError TooLong = new(StatusCode.Unknown, "bcrypt: password length exceeds 72 bytes");
 
     private readonly byte[] _digestKey = RandomNumberGenerator.GetBytes(32);
-    private readonly SemaphoreSlim _slots = new(Math.Max(1, PoolThreads.Count / 2));
+
+    /// <summary>Outside the pool, so that wrong passwords delay neither calls nor pages, and pages delay no sign-in.</summary>
+    private readonly ThreadQueue _threads = new("password hashes", Math.Max(1, PoolThreads.Count / 2), TimeSpan.FromSeconds(1));
     private readonly ConcurrentDictionary<string, (byte[] Digest, long Since)> _verifiedPasswords = new(StringComparer.Ordinal);
     private readonly Lazy<string> _hashForUnknownUsers = new(() => PasswordHash.Of(RandomNumberGenerator.GetBytes(16), cost));
     private readonly SharedChecks _checks = new();
@@ -76,8 +79,6 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
         _verifiedPasswords.TryGetValue(user.Name.ToStringUtf8(), out (byte[] Digest, long Since) cached)
         && CryptographicOperations.FixedTimeEquals(cached.Digest, DigestOf(user.Password.ToStringUtf8(), password));
 
-    public void Dispose() => _slots.Dispose();
-
     private bool IsCached(string name, byte[] digest) =>
         _verifiedPasswords.TryGetValue(name, out (byte[] Digest, long Since) cached)
         && time.GetElapsedTime(cached.Since) < CacheDuration
@@ -85,19 +86,13 @@ internal sealed class PasswordChecker(int cost, TimeProvider time) : IDisposable
 
     private byte[] DigestOf(string hash, string password) => HMACSHA256.HashData(_digestKey, PasswordText.Encode(hash + "\n" + password));
 
-    private async Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation)
-    {
-        await _slots.WaitAsync(cancellation);
-        try
+    private Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation) => _threads.RunAsync(
+        () =>
         {
             Interlocked.Increment(ref _hashCount);
-            return await Task.Run(work, cancellation);
-        }
-        finally
-        {
-            _slots.Release();
-        }
-    }
+            return work();
+        },
+        cancellation);
 }
 
 /// <summary>Password hashes as in etcd (bcrypt), so that backups work in both directions.</summary>

@@ -1,7 +1,7 @@
 namespace WebEtcd.Shared.Memory;
 
 /// <summary>
-/// The table that divides the heap of a node. The pool, the rows of <see cref="Lasting"/> and one piece of <see cref="LargeWork"/> fit
+/// The table that divides the heap of a node. The pool, the rows of <see cref="Lasting"/> and all admitted <see cref="LargeWork"/> fit
 /// into the heap together. The figure in each comment is for the smallest limit, whose heap has 192 MiB.
 /// </summary>
 public static class Ceilings
@@ -55,7 +55,13 @@ public static class Ceilings
     public static IReadOnlyList<Ceiling> Lasting { get; } =
         [Process, NewestValues, IdleBuffers, Requests, Writes, Peers, Log, Responses, Events, Spare, WorkReserve];
 
-    // Large work passes. It gets the reserve and what is free in the pool, up to its ceiling: see MemoryBudget.Largest.
+    /// <summary>8 MiB of the share for work that only loading pages can take. They are the <see cref="Spare"/>, which is for pages too.</summary>
+    public static Ceiling PageLoads => Spare;
+
+    /// <summary>8 MiB of the share for work that only the APIs can take. It lies between the heap and <see cref="MostDataOf"/>.</summary>
+    public static Ceiling ApiWork { get; } = new(24);
+
+    // Large work passes. All of it together gets the reserve and what is free in the pool, and each piece at most its ceiling.
 
     /// <summary>24 MiB of records in responses that are built whole, and as much for their encoding.</summary>
     public static Ceiling Response { get; } = new(8, Copies: 2);
@@ -78,7 +84,7 @@ public static class Ceilings
     /// <summary>48 MiB: the tree and the texts of a value that is laid out, compared or checked for secrets.</summary>
     public static Ceiling Value { get; } = new(4, MostBytes: 384 * MiB);
 
-    /// <summary>48 MiB: the objects of decoded requests with many items. They are taken from the pool.</summary>
+    /// <summary>48 MiB: the objects of decoded requests with many items.</summary>
     public static Ceiling RequestObjects { get; } = new(4);
 
     /// <summary>24 MiB: the connections that SignalR has prepared for clients of the hub and for pages.</summary>
@@ -106,6 +112,9 @@ public static class Ceilings
 
     /// <summary>The heap gets three quarters of a limit, as .NET gives it in a container. The rest is for code, stacks and TLS.</summary>
     public static long HeapOf(long limitBytes) => limitBytes / 4 * 3;
+
+    /// <summary>200 MiB: a node exits if its objects take more. The rest is for code, the kernel's buffers, and new garbage.</summary>
+    public static long MostDataOf(long limitBytes) => limitBytes / 32 * 25;
 
     /// <summary>32 MiB outside the heap are for TLS. As much is left for stacks and the data of the runtime.</summary>
     public static long TlsOf(long limitBytes) => Math.Max(0, limitBytes - HeapOf(limitBytes) - (32 * MiB));

@@ -19,7 +19,8 @@ public sealed class MemoryBudget
             (Requests, Ceilings.Requests), (Writes, Ceilings.Writes), (Log, Ceilings.Log),
             (Peers, Ceilings.Peers), (Responses, Ceilings.Responses), (Events, Ceilings.Events),
         ];
-        Shares = [.. _queues.Select(static queue => queue.Share), Clients];
+        Shares = [.. _queues.Select(static queue => queue.Share), Work, Clients];
+        ApiWork = new MemoryShare("work of the APIs", 0, Work);
         Resize(limitBytes, heapBytes);
     }
 
@@ -38,8 +39,25 @@ public sealed class MemoryBudget
     /// <summary>The most that the current key index and that of a snapshot may take together now.</summary>
     public long BothIndexesBytes => Ceilings.PoolOf(HeapBytes) - Clients.UsedBytes - Log.UsedBytes - Of(Ceilings.SecondStore);
 
-    /// <summary>The memory for large work now: its reserve, and what clients and queues leave of the pool.</summary>
+    /// <summary>
+    /// The memory for large work now: its reserve, and what clients and queues leave of the pool. Other large work does not change it.
+    /// </summary>
     public long WorkBytes => Of(Ceilings.WorkReserve) + Math.Max(0, Clients.LimitBytes - Clients.UsedBytes - Volatile.Read(ref _growthBytes));
+
+    /// <summary>What the APIs hold of <see cref="WorkBytes"/>, because it exceeds their own part. Unread responses count too.</summary>
+    public long ApiExcessBytes => Math.Max(0, ApiWork.UsedBytes + Math.Max(0, Responses.UsedBytes - Responses.LimitBytes) - ApiWork.LimitBytes);
+
+    /// <summary>What the APIs can take now: the rest of their own part, and what the grants of the ledger leave.</summary>
+    public long FreeApiBytes => ApiWork.LimitBytes - ApiWork.UsedBytes + Math.Max(0, WorkBytes - (Work.UsedBytes - ApiWork.UsedBytes));
+
+    /// <summary>All large work: the grants of the ledger, and <see cref="ApiWork"/>.</summary>
+    public MemoryShare Work { get; } = new("work", 0);
+
+    /// <summary>
+    /// Large work that never waits for a grant: reads and writes of the APIs, bulk operations that are writing, and the check of a snapshot.
+    /// Its limit is the part that no grant can take.
+    /// </summary>
+    public MemoryShare ApiWork { get; }
 
     /// <summary>Large requests of clients, from their first byte until they are answered.</summary>
     public MemoryShare Requests { get; } = new("requests", 0);
@@ -77,6 +95,11 @@ public sealed class MemoryBudget
     /// <summary>The size that a piece of <see cref="Ceilings.LargeWork"/> may have now.</summary>
     public long Largest(Ceiling work) => Math.Min(Of(work), WorkBytes / work.Copies);
 
+    /// <summary>The most that a kind of the APIs' work may hold now. A plan or a snapshot does not take its least bytes from it.</summary>
+    /// <param name="usedBytes">What it holds already.</param>
+    public long LimitOfApiWork(Ceiling work, long usedBytes) =>
+        Math.Min(Largest(work) * work.Copies, Math.Max(ApiWork.LimitBytes, usedBytes + FreeApiBytes));
+
     /// <summary>Follows a limit that has changed while the node runs.</summary>
     /// <param name="limitBytes">The limit of the whole process; 0 for none.</param>
     /// <param name="heapBytes">The most memory that the heap may use.</param>
@@ -106,5 +129,7 @@ public sealed class MemoryBudget
         }
 
         Volatile.Write(ref _growthBytes, growthBytes);
+        ApiWork.Resize(Of(Ceilings.ApiWork));
+        Work.Resize(WorkBytes + Of(Ceilings.ApiWork) + Of(Ceilings.PageLoads));
     }
 }

@@ -4,7 +4,8 @@ namespace WebEtcd.Shared.Memory;
 /// One part of the <see cref="MemoryBudget"/>: a count of bytes with a limit. Thread-safe. Taking and releasing need no lock while no
 /// caller waits. An empty share admits any size, so that an item larger than the limit passes alone.
 /// </summary>
-public sealed class MemoryShare(string name, long limitBytes)
+/// <param name="parent">Counts the bytes too, whatever its own limit is.</param>
+public sealed class MemoryShare(string name, long limitBytes, MemoryShare? parent = null)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _waiters = [];
@@ -34,7 +35,11 @@ public sealed class MemoryShare(string name, long limitBytes)
     public bool TryTake(long bytes) => Waiting == 0 && TryAdd(bytes);
 
     /// <summary>Takes the bytes even beyond the limit, for memory that is in use already and for work that must not wait.</summary>
-    public void Take(long bytes) => Interlocked.Add(ref _usedBytes, bytes);
+    public void Take(long bytes)
+    {
+        Interlocked.Add(ref _usedBytes, bytes);
+        parent?.Take(bytes);
+    }
 
     /// <summary>Takes the bytes as soon as they fit. Callers get their turn in the order of their calls.</summary>
     /// <exception cref="OperationCanceledException">Nothing was taken.</exception>
@@ -44,6 +49,7 @@ public sealed class MemoryShare(string name, long limitBytes)
     public void Release(long bytes)
     {
         Interlocked.Add(ref _usedBytes, -bytes);
+        parent?.Release(bytes);
         if (Waiting > 0)
         {
             AdmitWaiters();
@@ -76,6 +82,7 @@ public sealed class MemoryShare(string name, long limitBytes)
             long seen = Interlocked.CompareExchange(ref _usedBytes, used + bytes, used);
             if (seen == used)
             {
+                parent?.Take(bytes);
                 return true;
             }
 

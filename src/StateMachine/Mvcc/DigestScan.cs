@@ -1,32 +1,53 @@
 using System.Runtime.InteropServices;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.StateMachine.Mvcc;
 
 /// <summary>
-/// Computes the <see cref="KeyDigest"/> of a store whose index does not fit into memory. The store is read several times, each time for a part of
-/// the keys. A key of that part takes about 60 bytes, however long its name is.
+/// Computes the <see cref="KeyDigest"/> of a store whose index does not fit into memory. Each pass over the store collects as many keys as the
+/// free memory holds.
 /// </summary>
 internal sealed class DigestScan : IRevisionVisitor
 {
-    internal const int RecordsPerPass = 50_000;
+    /// <summary>A key takes 60 bytes, however long its name is. The rest is for an uneven pass, and for the rounding of the table.</summary>
+    internal const int BytesPerRecord = 76;
+
     private const int MaxPasses = 16;
 
-    private readonly Dictionary<(ulong, ulong), (Revision Revision, KeyDigest Share)> _newest = [];
+    private readonly Dictionary<(ulong, ulong), (Revision Revision, KeyDigest Share)> _newest;
     private readonly StoreRestorer _restorer;
     private readonly uint _passes;
     private uint _pass;
 
-    private DigestScan(StoreRestorer restorer)
+    private DigestScan(StoreRestorer restorer, long passes)
     {
         _restorer = restorer;
-        _passes = (uint)Math.Min(1 + (restorer.RecordCount / RecordsPerPass), MaxPasses);
+        _passes = (uint)passes;
+
+        // A table that grows would exist twice.
+        _newest = new((int)(restorer.RecordCount / passes * 21 / 20));
     }
 
     /// <param name="restorer">Has visited all records of the store.</param>
-    public static KeyDigest Run(IRevisionStore store, StoreRestorer restorer)
+    /// <param name="memory">Counts the table; null for no limit.</param>
+    public static KeyDigest Run(IRevisionStore store, StoreRestorer restorer, MemoryBudget? memory)
     {
-        var scan = new DigestScan(restorer);
+        long bytes = (long)restorer.RecordCount * BytesPerRecord;
+        long passes = Math.Min(1 + (bytes / Math.Max(1, memory?.FreeApiBytes ?? long.MaxValue)), MaxPasses);
+        memory?.ApiWork.Take(bytes / passes);
+        try
+        {
+            return Run(store, new DigestScan(restorer, passes));
+        }
+        finally
+        {
+            memory?.ApiWork.Release(bytes / passes);
+        }
+    }
+
+    private static KeyDigest Run(IRevisionStore store, DigestScan scan)
+    {
         KeyDigest digest = default;
         for (; scan._pass < scan._passes; scan._pass++)
         {

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Findings;
 using WebEtcd.Shared.Observation;
@@ -45,7 +46,7 @@ public sealed class PageServicesTests
     public void A_read_only_dashboard_refuses_all_methods_but_the_listed_ones(Type contract)
     {
         ServiceCollection services = new();
-        services.AddSingleton(contract, IdleService.Of(contract));
+        services.AddSingleton(contract, IdleService.Of(contract)).AddSingleton(Interpretation.Host.Ledger);
         PageServices pages = new(services.BuildServiceProvider(), new DashboardRestrictions { IsReadOnly = true });
         MethodInfo get = typeof(PageServices).GetMethod(nameof(PageServices.Get))!.MakeGenericMethod(contract);
         object? service = IsRefused(pages, get) ? null : get.Invoke(pages, null);

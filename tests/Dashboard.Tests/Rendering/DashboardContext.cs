@@ -10,6 +10,7 @@ using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -66,7 +67,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped<PageServices>();
         Services.AddScoped<PageCommands>();
         Services.AddSingleton<ClusterHistory>();
-        Services.AddSingleton<FileConversions>();
+        Services.AddSingleton<Ledger>().AddSingleton<FileConversions>();
         Services.AddSingleton<IRunLog>(RunLog).AddSingleton<RunService>();
         Services.AddSingleton<MetricBoardCache>();
         Services.AddSingleton<PageUpdateThrottle>();

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Services;
 
@@ -198,7 +199,7 @@ public sealed class ExportTests
     public void Text_gets_the_memory_for_large_work_or_a_quarter_of_the_free_heap()
     {
         MemoryBudget budget = new(192 * MiB);
-        FileConversions conversions = new(budget);
+        FileConversions conversions = new(new Ledger(budget, TimeProvider.System));
         Assert.Equal(budget.WorkBytes, conversions.MostTextBytes);
 
         budget.Responses.Take(budget.Responses.LimitBytes + MiB);
@@ -216,7 +217,7 @@ public sealed class ExportTests
     [Fact]
     public async Task A_download_counts_until_it_ends_even_with_an_error()
     {
-        FileConversions conversions = new(new MemoryBudget(192 * MiB));
+        FileConversions conversions = new(new Ledger(new MemoryBudget(192 * MiB), TimeProvider.System));
         long before = conversions.MostTextBytes;
         (long given, long during) = (0, 0);
         await Assert.ThrowsAsync<IOException>(() => conversions.DownloadAsync(

@@ -13,7 +13,7 @@ public sealed class RepeatReaderTests
     {
         SetTime time = new();
         int count = 0;
-        foreach (BusyKey _ in new RepeatReader(null!, null!, time).FirstOf(new BusyKey[20]))
+        foreach (BusyKey _ in new RepeatReader(null!, null!, null!, time).FirstOf(new BusyKey[20]))
         {
             time.NowMs += msEach;
             count++;

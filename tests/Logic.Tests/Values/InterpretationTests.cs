@@ -74,7 +74,8 @@ public sealed class InterpretationTests : IDisposable
         using CancellationTokenSource caller = new();
         await caller.CancelAsync();
         await Assert.ThrowsAsync<OperationCanceledException>(async () =>
-            await ValueAdmission.RunAsync(() => ReasonOf(() => ValueBudget.Step(5000)), CallContext.None.WithCancellation(caller.Token)));
+            await Interpretation.Host.Ledger.InterpretAsync(
+                () => ReasonOf(() => ValueBudget.Step(5000)), CallContext.None.WithCancellation(caller.Token)));
     }
 
     [Theory]

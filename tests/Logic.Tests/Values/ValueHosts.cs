@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Services;
 
@@ -13,9 +14,9 @@ internal static class ValueHosts
 
     /// <summary>The budget is that of a node with this limit and an empty store.</summary>
     public static IDisposable WithMemoryLimit(long limitBytes) =>
-        Interpretation.Use(host => host with { Memory = new MemoryBudget(Ceilings.HeapOf(limitBytes)) });
+        Interpretation.Use(host => host with { Ledger = new Ledger(new MemoryBudget(Ceilings.HeapOf(limitBytes)), TimeProvider.System) });
 
     /// <summary>Runs the work as a request does. Its last attempt runs on one thread, so it can count its own allocations.</summary>
     public static T RunAsRequest<T>(Func<T> work) =>
-        Task.Run(() => ValueAdmission.RunAsync(work, CallContext.None).AsTask()).GetAwaiter().GetResult();
+        Task.Run(() => Interpretation.Host.Ledger.InterpretAsync(work, CallContext.None).AsTask()).GetAwaiter().GetResult();
 }

@@ -5,7 +5,6 @@ using WebEtcd.Node.Backups.Verdicts;
 using WebEtcd.Shared.Protos.Backups;
 using WebEtcd.StateMachine;
 using WebEtcd.StateMachine.Mvcc;
-using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Backups;
 

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -20,7 +21,8 @@ public sealed class LargeReplacementTests
             await node.Keys.PutAsync(put, CallContext.None);
         }
 
-        ReplacePlanner planner = new(node.Keys, node.Get<IKeyBrowserService>(), new KeyRules(WriteRights.All, static _ => false));
+        ReplacePlanner planner = new(
+            node.Keys, node.Get<IKeyBrowserService>(), new KeyRules(WriteRights.All, static _ => false), node.Get<Ledger>());
         ReplaceAction action = new() { Scope = RunIntents.Of(KeyScope.Of("app/"u8.ToArray())), Find = "x", Replacement = "y" };
         ReplaceSearch search = await planner.FindAsync(action, CallContext.None);
 

@@ -48,7 +48,7 @@ public sealed class RequestCountTests
         }
 
         Assert.Equal(2, seen.Count);
-        Assert.Equal((0, 0), (_memory.Objects.UsedBytes, _budget.Clients.UsedBytes));
+        Assert.Equal((0, 0), (_memory.Objects.UsedBytes, _budget.Work.UsedBytes));
     }
 
     [Theory]
@@ -136,19 +136,30 @@ public sealed class RequestCountTests
     }
 
     [Fact]
-    public void Objects_come_from_the_pool_up_to_their_ceiling_and_few_are_free()
+    public void Beside_other_work_the_objects_get_the_part_of_the_APIs_and_one_request_gets_its_whole_ceiling()
+    {
+        _budget.Work.Take(_budget.WorkBytes);
+        _budget.ApiWork.Take(_budget.ApiWork.LimitBytes);
+        _memory.Objects.Reserve(_budget.Largest(Ceilings.RequestObjects))!.Dispose();
+        using HeldBytes? first = _memory.Objects.Reserve(_budget.ApiWork.LimitBytes / 2);
+        using HeldBytes? second = _memory.Objects.Reserve(_budget.ApiWork.LimitBytes / 2);
+        Assert.Throws<EtcdException>(() => _memory.Objects.Reserve(RequestObjects.FreeBytes + 1));
+    }
+
+    [Fact]
+    public void Objects_are_work_of_the_APIs_up_to_their_ceiling_and_few_are_free()
     {
         Assert.Null(_memory.Objects.Reserve(RequestObjects.FreeBytes));
         long mostBytes = _budget.Largest(Ceilings.RequestObjects);
         Assert.Throws<EtcdException>(() => _memory.Objects.Reserve(mostBytes + 1));
         using (_memory.Objects.Reserve(mostBytes))
         {
-            Assert.Equal(mostBytes, _budget.Clients.UsedBytes);
+            Assert.Equal((mostBytes, mostBytes, 0), (_budget.ApiWork.UsedBytes, _budget.Work.UsedBytes, _budget.Clients.UsedBytes));
             EtcdError? error = ErrorOf(() => _memory.Objects.Reserve(RequestObjects.FreeBytes + 1));
             Assert.Equal(EtcdErrors.TooManyRequests.Message, error?.Message);
         }
 
-        Assert.Equal((0, 0, 2), (_memory.Objects.UsedBytes, _budget.Clients.UsedBytes, _budget.Requests.Refused));
+        Assert.Equal((0, 0, 2), (_memory.Objects.UsedBytes, _budget.Work.UsedBytes, _budget.Requests.Refused));
     }
 
     [Fact]

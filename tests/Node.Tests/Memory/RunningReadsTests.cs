@@ -48,14 +48,17 @@ public sealed class RunningReadsTests
         Assert.Equal(0, share.UsedBytes);
     }
 
-    [Fact]
-    public async Task With_the_smallest_limit_twelve_of_192_large_reads_run_and_a_long_wait_is_refused()
+    [Theory]
+    [InlineData(false, 12)]
+    [InlineData(true, 4)]
+    public async Task With_the_smallest_limit_a_few_of_192_large_reads_run_and_a_long_wait_is_refused(bool isAllGranted, int running)
     {
         var time = new SteppedTime();
         var budget = new MemoryBudget(Ceilings.HeapOf(Ceilings.MinLimitBytes));
+        budget.Work.Take(isAllGranted ? budget.WorkBytes : 0);
         var reads = new RunningReads(budget, time);
         ReadPermit[] permits = [.. Enumerable.Range(0, 192).Select(_ => new ReadPermit(reads))];
-        Assert.Equal(12, permits.Count(permit => Record.Exception(() => permit.Expect(LargeBytes)) is null));
+        Assert.Equal(running, permits.Count(permit => Record.Exception(() => permit.Expect(LargeBytes)) is null));
 
         Task waiting = permits[^1].WaitAsync(CancellationToken.None).AsTask();
         time.Advance(ClientBuffers.MaxWait);
@@ -63,7 +66,7 @@ public sealed class RunningReadsTests
         Assert.Equal((EtcdErrors.TooManyRequests.Message, 1), (refusal.Error.Message, budget.Responses.Refused));
 
         Array.ForEach(permits, permit => permit.Dispose());
-        Assert.Equal(0, reads.Share.UsedBytes);
+        Assert.Equal(0, budget.ApiWork.UsedBytes);
     }
 
     private static async Task<AuthNode> StartAsync()

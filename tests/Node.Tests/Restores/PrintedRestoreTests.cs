@@ -3,7 +3,6 @@ using WebEtcd.Node.Joining;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Startup;
 using WebEtcd.Node.Tests.Backups;
-using WebEtcd.Testing;
 using static WebEtcd.Node.Tests.Backups.BackedUpNode;
 
 namespace WebEtcd.Node.Tests.Restores;

@@ -1,5 +1,6 @@
 using System.Text;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
@@ -93,8 +94,8 @@ internal sealed class RunBench : IKeyValueService
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => throw new NotSupportedException();
 
-    private async Task<RunPlanner> PlannerAsync() =>
-        new(this, _node.Get<IKeyBrowserService>(), _node.Get<IChangeLogService>(), _node.Leases, await Service.RulesAsync(Call));
+    private async Task<RunPlanner> PlannerAsync() => new(
+        this, _node.Get<IKeyBrowserService>(), _node.Get<IChangeLogService>(), _node.Leases, await Service.RulesAsync(Call), _node.Get<Ledger>());
 
     private sealed class LogOfMember(IRunLog log, ulong memberId) : IRunLog
     {

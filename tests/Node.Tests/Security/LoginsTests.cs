@@ -26,7 +26,7 @@ public sealed class LoginsTests
                 failures.RecordFailure("alice", caller, $"guess {i}");
             }
         });
-        using PasswordChecker passwords = new(4, clock);
+        PasswordChecker passwords = new(4, clock);
         AuthStore auth = node.Get<AuthStore>();
         Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, failures);
 
@@ -104,7 +104,7 @@ public sealed class LoginsTests
         await using AuthNode node = await TokenNode.StartAsync();
         FailedLogins failures = new(new ManualTime(), NullLogger<FailedLogins>.Instance);
         AuthStore auth = node.Get<AuthStore>();
-        using PasswordChecker passwords = new(4, TimeProvider.System);
+        PasswordChecker passwords = new(4, TimeProvider.System);
         Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, failures);
         for (int i = 0; i < FailedLogins.MaxFailuresOfAddress; i++)
         {
@@ -121,7 +121,7 @@ public sealed class LoginsTests
     {
         await using AuthNode node = await TokenNode.StartAsync();
         AuthStore auth = node.Get<AuthStore>();
-        using PasswordChecker passwords = new(4, TimeProvider.System);
+        PasswordChecker passwords = new(4, TimeProvider.System);
         Logins logins = new(auth, node.Runtime.Consensus.Reads, passwords, new FailedLogins(new ManualTime(), NullLogger<FailedLogins>.Instance));
         Assert.False(await logins.VerifyAsync(auth.State, "alice", "next", Forwarded("10.0.0.1")));
 

@@ -36,7 +36,7 @@ public sealed class PasswordTests
     [InlineData("\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9\u00e9")]
     public async Task A_new_hash_verifies_and_has_a_new_salt(string password)
     {
-        using var checker = new PasswordChecker(4, TimeProvider.System);
+        var checker = new PasswordChecker(4, TimeProvider.System);
         User one = await UserAsync(checker, password);
         Assert.StartsWith("$2a$04$", one.Password.ToStringUtf8(), StringComparison.Ordinal);
         Assert.True(await checker.VerifyAsync("alice", one, password, TestContext.Current.CancellationToken));
@@ -56,14 +56,14 @@ public sealed class PasswordTests
     [InlineData("$2a$04$abcdefghijklmnopqrstuughE8Ev8uGFaUgY2cNEySvxngrb/Jzdm\n")]
     public async Task An_invalid_hash_verifies_no_password(string hash)
     {
-        using var checker = new PasswordChecker(4, TimeProvider.System);
+        var checker = new PasswordChecker(4, TimeProvider.System);
         Assert.False(await checker.VerifyAsync("alice", UserWith(hash), "password", TestContext.Current.CancellationToken));
     }
 
     [Fact]
     public async Task A_cached_password_is_invalid_after_a_change()
     {
-        using var checker = new PasswordChecker(4, TimeProvider.System);
+        var checker = new PasswordChecker(4, TimeProvider.System);
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         User user = await UserAsync(checker, "one");
         Assert.True(await checker.VerifyAsync("alice", user, "one", cancellation));
@@ -81,7 +81,7 @@ public sealed class PasswordTests
     [Trait(Gate.Trait, Gate.Only)]
     public async Task Simultaneous_logins_share_a_hash_only_with_the_same_name_and_password()
     {
-        using var checker = new PasswordChecker(8, TimeProvider.System);
+        var checker = new PasswordChecker(8, TimeProvider.System);
         User user = UserWith(PasswordHash.Of("one"u8, 8));
         Task<bool> VerifyAsync(string name, User? stored, string password) =>
             checker.VerifyAsync(name, stored, password, TestContext.Current.CancellationToken).AsTask();
@@ -115,7 +115,7 @@ public sealed class PasswordTests
     [Fact]
     public async Task A_password_over_the_size_limit_is_rejected()
     {
-        using var checker = new PasswordChecker(4, TimeProvider.System);
+        var checker = new PasswordChecker(4, TimeProvider.System);
         await Assert.ThrowsAsync<EtcdException>(() => checker.HashAsync(new string('x', 73), TestContext.Current.CancellationToken).AsTask());
     }
 
@@ -152,7 +152,7 @@ public sealed class PasswordTests
 
     private static async Task CheckAsync(string password, string hash)
     {
-        using var checker = new PasswordChecker(4, TimeProvider.System);
+        var checker = new PasswordChecker(4, TimeProvider.System);
         CancellationToken cancellation = TestContext.Current.CancellationToken;
         Assert.True(await checker.VerifyAsync("alice", UserWith(hash), password, cancellation));
         Assert.False(await checker.VerifyAsync("alice", UserWith(hash), "y" + password, cancellation));

@@ -26,12 +26,14 @@ public sealed class MemoryBudgetTests
                 budget.DividePool(keyBytes);
 
                 // The shares count with the limits that they really have.
-                Ceiling[] others = [Ceilings.Process, Ceilings.NewestValues, Ceilings.IdleBuffers, Ceilings.Spare];
-                long queueBytes = budget.Shares.Where(share => share != budget.Clients)
+                Ceiling[] others = [Ceilings.Process, Ceilings.NewestValues, Ceilings.IdleBuffers];
+                long queueBytes = budget.Shares.Where(share => share != budget.Clients && share != budget.Work)
                     .Sum(share => share.LimitBytes * (share == budget.Peers ? Ceilings.Peers.Copies : 1));
-                long workBytes = Ceilings.LargeWork.Max(work => budget.Largest(work) * work.Copies);
-                long heldBytes = others.Sum(budget.Of) + queueBytes + keyBytes + budget.Clients.UsedBytes + workBytes;
-                Assert.True(heldBytes <= budget.HeapBytes, $"{heldBytes} bytes with a limit of {limitBytes}, {keyPercent} % and {clientPercent} %");
+                Assert.All(Ceilings.LargeWork, work => Assert.InRange(budget.Largest(work) * work.Copies, 0, budget.WorkBytes));
+                long heldBytes = others.Sum(budget.Of) + queueBytes + keyBytes + budget.Clients.UsedBytes + budget.Work.LimitBytes;
+                string state = $"{heldBytes} bytes with a limit of {limitBytes}, {keyPercent} % and {clientPercent} %";
+                Assert.True(heldBytes - budget.ApiWork.LimitBytes <= budget.HeapBytes, state);
+                Assert.True(heldBytes <= Ceilings.MostDataOf(limitBytes) + 32, state);
             }
         }
     }
@@ -53,7 +55,7 @@ public sealed class MemoryBudgetTests
     {
         Ceiling[] within =
             [Ceilings.Step, Ceilings.LeastClients, Ceilings.WaitingRenewals, Ceilings.SecondStore, Ceilings.RecordAddresses, Ceilings.SmallHistory];
-        Ceiling[] known = [.. Ceilings.Lasting, .. Ceilings.LargeWork, .. within];
+        Ceiling[] known = [.. Ceilings.Lasting, .. Ceilings.LargeWork, Ceilings.ApiWork, .. within];
         IEnumerable<PropertyInfo> rows = typeof(Ceilings).GetProperties().Where(property => property.PropertyType == typeof(Ceiling));
         Assert.Empty(rows.Where(row => !known.Any(other => ReferenceEquals(other, row.GetValue(null)))).Select(row => row.Name));
     }

@@ -77,7 +77,7 @@ internal sealed class DrillStore(SimulatedDisk disk) : IDisposable
         using IncomingSnapshot incoming = Storage.ReceiveSnapshot(manifest, () => restore);
         incoming.Write(0, bytes);
         incoming.Complete();
-        PreparedRestore prepared = incoming.Read(restore.Finish);
+        PreparedRestore prepared = incoming.Read(store => restore.Finish(store));
         Storage.InstallSnapshot(incoming, new HardState(Term, 1, manifest.AppliedIndex));
         Machine.Restore(prepared, nowMs: 0);
     }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
 using WebEtcd.Shared.Values;
@@ -85,18 +86,29 @@ public sealed class KeyDigestTests
         Assert.Throws<StoreMismatchException>(() => small.PrepareRestore(Tables.ToByteArray(), _machine.Index, _machine.Store));
     }
 
-    [Fact]
-    [Trait(Gate.Trait, Gate.Only)]
-    public void A_store_that_takes_several_passes_has_the_same_digest()
+    [Theory]
+    [InlineData(1001, 1)]
+    [InlineData(999, 2)]
+    [InlineData(300, 4)]
+    [InlineData(0, 16)]
+    public void A_store_takes_as_few_passes_as_the_free_memory_allows_and_has_the_same_digest(int freeRecords, int passes)
     {
-        for (int first = 0; first <= DigestScan.RecordsPerPass; first += 100)
+        for (int i = _machine.Store.Count; i < 1000; i++)
         {
-            _machine.Txn(Ops([.. Enumerable.Range(first, 100).Select(i => Op(PutOf($"k{i % 30_000}")))]));
+            _machine.Put($"k{i % 600}");
         }
 
-        Assert.False(Receive(Tables, fitsIndex: false).HasIndex);
-        Lose(2);
-        Assert.Throws<StoreMismatchException>(() => Receive(Tables, fitsIndex: false));
+        MemoryBudget memory = new(Ceilings.HeapOf(Ceilings.MinLimitBytes));
+        long otherBytes = memory.FreeApiBytes - (freeRecords * DigestScan.BytesPerRecord);
+        memory.ApiWork.Take(otherBytes);
+        List<long> tables = [];
+        PendingRestore restore = new TestMachine().Machine.BeginRestore(Tables.ToByteArray(), Tables.AppliedIndex, () => 0);
+        _machine.Store.Scan(restore);
+        _machine.Store.OnScan = () => tables.Add(memory.ApiWork.UsedBytes - otherBytes);
+
+        Assert.False(restore.Finish(_machine.Store, memory).HasIndex);
+        Assert.Equal(Enumerable.Repeat(1000L * DigestScan.BytesPerRecord / passes, passes), tables);
+        Assert.Equal(otherBytes, memory.ApiWork.UsedBytes);
     }
 
     [Fact]

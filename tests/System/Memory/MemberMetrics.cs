@@ -10,7 +10,7 @@ internal static class MemberMetrics
     /// <summary>Fails if a share has lost bytes for ever.</summary>
     public static async Task UntilReleasedAsync(ClusterMember member)
     {
-        foreach (string share in (string[])["requests", "writes", "peers", "responses", "events"])
+        foreach (string share in (string[])["requests", "writes", "peers", "responses", "events", "work"])
         {
             await UntilAsync(member, Used(share), bytes => bytes == 0);
         }

@@ -41,8 +41,12 @@ public sealed class MemoryRevisionStore : IRevisionStore
         return _records.TryGetValue(revision, out record) || (_replaced is { } replaced && replaced.TryGetValue(revision, out record));
     }
 
+    /// <summary>Called before each scan.</summary>
+    public Action? OnScan { get; set; }
+
     public void Scan(IRevisionVisitor visitor)
     {
+        OnScan?.Invoke();
         foreach (RevisionRecord record in _records.Values)
         {
             visitor.Visit(RevisionRecordView.Of(record));

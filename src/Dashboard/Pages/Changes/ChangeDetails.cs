@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -19,11 +18,11 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
 
     private Dictionary<ChangePlace, ChangeDetail> _known = [];
 
-    /// <summary>All rows share one admission, so that a list waits at most once.</summary>
+    /// <summary>All rows share one grant, so that a list waits at most once.</summary>
     public async Task<IReadOnlyDictionary<ChangePlace, ChangeDetail>> ReadAsync(IEnumerable<RecordedChange> changes, long compacted, CallContext call)
     {
         RecordedChange[] rows = [.. changes];
-        return _known = await ValueAdmission.ReadAsync(() => ReadRowsAsync(rows, compacted, call), call);
+        return _known = await values.Ledger.ReadAsync(() => ReadRowsAsync(rows, compacted, call), call);
     }
 
     private async Task<Dictionary<ChangePlace, ChangeDetail>> ReadRowsAsync(RecordedChange[] changes, long compacted, CallContext call)
@@ -56,7 +55,7 @@ internal sealed class ChangeDetails(ValueHistory values, ValueFormat? format)
     private async Task<(ChangeDetail Detail, int Bytes)> ReadOneAsync(RecordedChange change, long compacted, bool isComparable, CallContext call)
     {
         ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
-        ChangeDetail detail = await ValueAdmission.RunAsync(
+        ChangeDetail detail = await values.Ledger.InterpretAsync(
             () => read is { RepeatedRevision: { } repeated, After: { } value }
                 ? DescribeRepeat(value, repeated)
                 : Describe(read.Before, read.After, isComparable),

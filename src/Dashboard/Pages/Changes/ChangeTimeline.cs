@@ -1,7 +1,6 @@
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -227,11 +226,11 @@ internal sealed class ChangeTimeline(IChangeLogService changes, ValueHistory val
             return OpenChange.Masked;
         }
 
-        return await ValueAdmission.ReadAsync(
+        return await values.Ledger.ReadAsync(
             async () =>
             {
                 ChangedValues read = await values.ReadChangeAsync(change, compacted, call);
-                ValueDiff diff = await ValueAdmission.RunAsync(() => ValueDiff.Of(read.Before, read.After), call);
+                ValueDiff diff = await values.Ledger.InterpretAsync(() => ValueDiff.Of(read.Before, read.After), call);
                 return new OpenChange(diff, read.RepeatedRevision is not null, ValueHistory.IsOldValueCompacted(change, compacted));
             },
             call);

@@ -69,7 +69,9 @@ internal static class NegotiationLimit
         }
 
         ReadOnlyMemory<byte> json = answer.GetBuffer().AsMemory(0, (int)answer.Length);
+#pragma warning disable RS0030 // The text is SignalR's own short answer.
         if (json.Span is [(byte)'{', ..] && JsonElement.Parse(json.Span).TryGetProperty("connectionId", out JsonElement id))
+#pragma warning restore RS0030
         {
             negotiations.Name(negotiation, id.GetString()!);
         }

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Repeats;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
@@ -11,7 +12,8 @@ using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>The keys, folders and clients that write most, as on the Busiest page.</summary>
-internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser, NameHints hints) : IRestRoutes
+internal sealed class BusiestRoute(
+    IBusiestService busiest, IKeyValueService keys, IKeyBrowserService browser, Ledger ledger, NameHints hints) : IRestRoutes
 {
     private const string OnlyPrefix = "Counts only keys with this prefix.";
 
@@ -67,7 +69,7 @@ internal sealed class BusiestRoute(IBusiestService busiest, IKeyValueService key
 
     private async Task<List<Repeat?>> ReadRepeatsAsync(BusiestReport report, CallContext context)
     {
-        var reader = new RepeatReader(keys, browser, TimeProvider.System);
+        var reader = new RepeatReader(keys, browser, ledger, TimeProvider.System);
         List<Repeat?> repeats = [];
         try
         {

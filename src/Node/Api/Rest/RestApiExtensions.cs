@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
@@ -17,6 +18,7 @@ internal static class RestApiExtensions
         RestApiOptions options = new();
         configure?.Invoke(options);
         services.AddSingleton(options);
+        services.TryAddSingleton<Ledger>();
         services.TryAddSingleton<FileConversions>();
         services.TryAddSingleton<RunService>();
         services.AddSingleton<RestPipeline>();

@@ -131,7 +131,7 @@ internal sealed class RestoreRoutes(
         {
             await RequireKeysAsync(prefix, revision, call.Context);
 
-            // A plan takes as much memory as a file, so they take turns.
+            // A plan takes as much memory as a file.
             return await conversions.RunAsync(
                 async () => await RestorePlanner.SpareLeasedAsync(keys, await planner.PlanAsync(prefix, revision, call.Context), call.Context),
                 call.Context);

@@ -133,8 +133,8 @@ internal sealed class RunRoutes(
             throw NoSuchPath();
         }
 
-        // A plan takes as much memory as a file, so they take turns.
-        RunPlanner planner = new(keys, browser, changes, leases, await runs.RulesAsync(call.Context));
+        // A plan takes as much memory as a file.
+        RunPlanner planner = new(keys, browser, changes, leases, await runs.RulesAsync(call.Context), conversions.Ledger);
         BulkPlan plan = await conversions.RunAsync(
             async () => action == "undo"
                 ? await planner.PlanAsync(new RunAction { UndoRun = id }, call.Context)

@@ -2,12 +2,13 @@ using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Logic.Search;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Services.Browsing;
 using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -105,7 +106,7 @@ internal sealed class SearchRoutes(
             Revision = await revisions.ReadAsync(call) ?? 0,
             ExcerptSource = (key, value) => SearchExcerpts.SourceOf(key, value, hidesSecrets),
         };
-        FindProgress found = await ValueAdmission.HoldAsync(ValueAdmission.GateOfSearch(query.IsPattern), () => FindAsync(query, call), call.Context);
+        FindProgress found = await conversions.Ledger.RunAsync(KeySearch.KindOf(query), () => FindAsync(query, call), call.Context);
         IEnumerable<FoundKeyBody> hits = found.Hits.Take(limit).Select(static hit => new FoundKeyBody(hit));
         SearchResultBody answer = new(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits)
         {
@@ -132,7 +133,7 @@ internal sealed class SearchRoutes(
             MatchesCase = body.GetFlag("matchCase", ifAbsent: true),
             WholeWords = body.GetFlag("wholeWord"),
         };
-        ReplacePlanner planner = new(keys, browser, await runs.RulesAsync(call.Context));
+        ReplacePlanner planner = new(keys, browser, await runs.RulesAsync(call.Context), conversions.Ledger);
         ReplaceSearch search = await planner.FindAsync(action, call.Context);
         (ReplacePlan planned, FolderImport writes) =
             await conversions.RunAsync(() => PlanAsync(planner, search, guards, options, call), call.Context);
@@ -164,18 +165,21 @@ internal sealed class SearchRoutes(
         _ => NameHints.Join("No key was searched.", await hints.ExplainMissingAsync(KeyFolder.Of(call.Key), isPrefix: true, call.Context)),
     };
 
-    /// <summary>Counts the results as a response. The search keeps its seat until then, so only a few wait with their results.</summary>
+    /// <summary>Counts the results as a response. The search keeps its grant until then, so only a few wait with their results.</summary>
     private async Task<FindProgress> FindAsync(FindQuery query, RestCall call)
     {
         List<FindHit> hits = [];
         FindProgress last = new(hits, 0, 0);
+        long bytes = 0;
         await foreach (FindProgress progress in browser.FindAsync(query, call.Context))
         {
             hits.AddRange(progress.Hits);
             last = progress;
+            bytes += progress.Hits.Sum(BytesOf);
+            Grant.Expect(bytes);
         }
 
-        await HttpBuffers.HoldAsync(call.Http, JsonResponse.BytesWith(hits.Sum(BytesOf)), call.Context.Cancellation);
+        await HttpBuffers.HoldAsync(call.Http, JsonResponse.BytesWith(bytes), call.Context.Cancellation);
         return last with { Hits = hits };
     }
 

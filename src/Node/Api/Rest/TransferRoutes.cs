@@ -88,7 +88,7 @@ internal sealed class TransferRoutes(
         ExportedFile file = await ConvertAsync(
             async () =>
             {
-                // Only the call that has the turn waits with its file.
+                // Only the call that has the grant waits with its file.
                 ExportedFile written = await _transfer.ExportAsync(folder, format, isRelative, revision, call.Context);
                 await HttpBuffers.HoldAsync(call.Http, written.Content.Length, call.Context.Cancellation);
                 return written;

@@ -1,4 +1,4 @@
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Metrics;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Memory;
@@ -8,8 +8,9 @@ namespace WebEtcd.Node.Observation.Metrics;
 /// <summary>Metrics of the memory budget.</summary>
 internal static class MemoryMetrics
 {
-    public static IEnumerable<MetricFamily> Families(MemoryBudget budget)
+    public static IEnumerable<MetricFamily> Families(Ledger ledger)
     {
+        MemoryBudget budget = ledger.Memory;
         Action<MetricWriter, string> PerShare(Func<MemoryShare, long> value) => (writer, name) =>
         {
             foreach (MemoryShare share in budget.Shares)
@@ -34,11 +35,11 @@ internal static class MemoryMetrics
         yield return MetricFamily.Gauge(
             "webetcd_value_requests_running",
             "Searches, files, page loads and requests for large values that are admitted.",
-            static () => FairGate.Running);
+            () => ledger.Grants.Running);
         yield return MetricFamily.Gauge(
             "webetcd_value_requests_waiting",
             "Searches, files, page loads and requests for large values that wait for admission.",
-            static () => FairGate.Waiting);
+            () => ledger.Grants.Waiting);
     }
 }
 

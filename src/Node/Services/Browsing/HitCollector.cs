@@ -1,5 +1,5 @@
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine.Mvcc;
@@ -7,7 +7,8 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.Node.Services.Browsing;
 
 /// <summary>Collects matching keys: in the first pass by their names, in the second pass by their values.</summary>
-internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatcher matcher) : IKeyValueVisitor
+/// <param name="skippedHits">The number of first matches that the caller has already got.</param>
+internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatcher matcher, int skippedHits = 0) : IKeyValueVisitor
 {
     /// <summary>A read ends after the piece that exceeds this. Only the last value of a piece can be large.</summary>
     private const int MaxHeldBytes = 64 * 1024;
@@ -55,14 +56,14 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
         }
     }
 
-    /// <summary>Takes the excerpts from the query's source. That can take long, so call it without a slot of the pool.</summary>
-    public async ValueTask MakeExcerptsAsync(CancellationToken cancellation)
+    /// <summary>Takes the excerpts from the query's source. That can take long, so call it outside a slice of the search.</summary>
+    public async ValueTask MakeExcerptsAsync(WorkThreads threads, CancellationToken cancellation)
     {
         while (_held.TryDequeue(out (int Hit, byte[] Value) next))
         {
             cancellation.ThrowIfCancellationRequested();
             (int hit, byte[] value) = next;
-            _hits[hit] = await ValueThreads.RunAsync(() => WithExcerpt(_hits[hit], value), cancellation);
+            _hits[hit] = await threads.RunAsync(() => WithExcerpt(_hits[hit], value), cancellation);
         }
 
         _heldBytes = 0;
@@ -104,7 +105,11 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
             return false;
         }
 
-        _hits.Add(new FindHit(Keep(keyValue.Key), keyValue.ModRevision, matches, null));
+        if (Found >= skippedHits)
+        {
+            _hits.Add(new FindHit(Keep(keyValue.Key), keyValue.ModRevision, matches, null));
+        }
+
         return true;
     }
 
@@ -119,6 +124,11 @@ internal sealed class HitCollector(FindQuery query, NameMatcher names, TextMatch
         if (query.InNames && names.Find(keyValue.Key) is not null)
         {
             return false;
+        }
+
+        if (Found < skippedHits)
+        {
+            return true;
         }
 
         if (query.ExcerptSource is not null)

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Google.Protobuf;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Security;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Shared.Errors;
@@ -14,10 +14,11 @@ using WebEtcd.StateMachine.Mvcc;
 namespace WebEtcd.Node.Services.Browsing;
 
 /// <summary>
-/// Searches keys and values of one revision. A search reads in turns of a few milliseconds and locks the index for some hundred keys at a
-/// time. It runs at full speed for the first 150 ms, so that early matches appear at once. After that it pauses between turns while there are writes.
+/// Searches keys and values of one revision. A search reads in slices of a few milliseconds and locks the index for some hundred keys at a
+/// time. It runs at full speed for the first 150 ms, so that early matches appear at once. After that it pauses between slices while there are writes.
 /// </summary>
-internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Authorizer authorizer, LargeReadLimiter limiter, TimeProvider time)
+internal sealed class KeySearch(
+    StateReader reader, KeyReadBarrier reads, Authorizer authorizer, LargeReadLimiter limiter, Ledger ledger, TimeProvider time)
 {
     private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(4);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromMilliseconds(250);
@@ -35,10 +36,24 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         }
 
         using var either = CancellationTokenSource.CreateLinkedTokenSource(context.Cancellation, cancellation);
-        cancellation = either.Token;
-        using Seat? seat = await ValueAdmission.EnterAsync(ValueAdmission.GateOfSearch(query.IsPattern), context.WithCancellation(cancellation));
+        (long revision, int reportedHits) = (query.Revision, 0);
+
+        // A search that is repeated with a larger grant reads the same revision, and so finds the same keys in the same order.
+        IAsyncEnumerable<FindProgress> Resume() => ScanAsync(query with { Revision = revision }, reportedHits, context, either.Token);
+        await foreach (FindProgress progress in ledger.StreamAsync(KindOf(query), Resume, context.WithCancellation(either.Token)))
+        {
+            (revision, reportedHits) = (progress.Revision, reportedHits + progress.Hits.Count);
+            yield return progress;
+        }
+    }
+
+    public static WorkKind KindOf(FindQuery query) => query.IsPattern ? WorkKind.Pattern : WorkKind.Search;
+
+    private async IAsyncEnumerable<FindProgress> ScanAsync(
+        FindQuery query, int skippedHits, CallContext context, [EnumeratorCancellation] CancellationToken cancellation)
+    {
         TextMatcher CreateMatcher() => new(query.Text, query.IsPattern, query.MatchesCase, query.MatchesWholeWords);
-        using TextMatcher matcher = query.IsPattern ? await ValueThreads.RunAsideAsync(CreateMatcher, cancellation) : CreateMatcher();
+        using TextMatcher matcher = query.IsPattern ? await ledger.Threads.RunLongAsync(CreateMatcher, cancellation) : CreateMatcher();
         using NameMatcher names = new(query, matcher);
         await reads.WaitAsync(context);
         ByteString start = query.Prefix.IsEmpty ? FirstKey : ByteString.CopyFrom(query.Prefix.Span);
@@ -55,7 +70,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         // Open a range that contains no keys. While it is open, no compaction deletes records of this revision.
         using RangeAnswer anchor = reader.OpenRange(new RangeRequest { Key = FirstKey, RangeEnd = SecondKey, Revision = query.Revision, KeysOnly = true });
         long revision = query.Revision > 0 ? query.Revision : anchor.Revision;
-        HitCollector collector = new(query, names, matcher);
+        HitCollector collector = new(query, names, matcher, skippedHits);
         ReportTimer reports = new(time);
         Pacer pacer = new(limiter.Pressure, limiter.Pressure.Options.Search);
         foreach ((bool searchesValues, (ByteString key, ByteString rangeEnd)) in PassesOf(query).SelectMany(pass => readableRanges.Select(range => (pass, range))))
@@ -100,7 +115,7 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         if (isPattern)
         {
             // An expression can take seconds for one value.
-            return await ValueThreads.RunAsideAsync(
+            return await ledger.Threads.RunLongAsync(
                 () =>
                 {
                     bool isUnfinished = ReadSlice();
@@ -111,8 +126,8 @@ internal sealed class KeySearch(StateReader reader, KeyReadBarrier reads, Author
         }
 
         // The caller may be the circuit of a page, which must stay responsive.
-        bool hasMore = await ValueThreads.RunInSlotAsync(ReadSlice, cancellation).ConfigureAwait(false);
-        await collector.MakeExcerptsAsync(cancellation);
+        bool hasMore = await ledger.Threads.RunSliceAsync(ReadSlice, cancellation).ConfigureAwait(false);
+        await collector.MakeExcerptsAsync(ledger.Threads, cancellation);
         return hasMore;
     }
 

@@ -1,3 +1,4 @@
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Node.Options;
@@ -24,13 +25,13 @@ internal sealed class BackupReadService(
     ReadIndexCoordinator quorum,
     Authorizer authorizer,
     NodeStorage storage,
-    MemoryBudget memory) : IBackupReadService
+    Ledger ledger) : IBackupReadService, IDisposable
 {
     /// <summary>A page of etcd has up to four values, of 1.5 MiB each by default. They must fit also with a small heap.</summary>
     private const long MinPageLimitBytes = 8L << 20;
 
-    /// <summary>One backup is read at a time, which bounds memory and temporary files.</summary>
-    private static readonly SemaphoreSlim ConcurrentReads = new(1);
+    /// <summary>One backup is read at a time, which bounds the temporary files. Its upload needs no grant.</summary>
+    private readonly SemaphoreSlim _oneRead = new(1);
 
     private readonly IBackupPlace? _place = options.Directory.Length == 0 ? null : BackupPlaces.Open(options.Directory, options.S3);
 
@@ -80,6 +81,8 @@ internal sealed class BackupReadService(
         return await ReadAsync(query, context, () => CreateOpener(query, requiresEncryption: false).OpenAsync(upload, context.Cancellation));
     }
 
+    public void Dispose() => _oneRead.Dispose();
+
     /// <summary>
     /// A backup can be newer than this member's state, so the users in that state do not protect it. The quorum is needed also while
     /// authentication is off here, because this member may have missed <c>auth enable</c>.
@@ -108,13 +111,14 @@ internal sealed class BackupReadService(
 
     private async Task<BackupComparison> ReadAsync(BackupQuery query, CallContext context, Func<Task<IDiskFile>> open)
     {
-        await ConcurrentReads.WaitAsync(context.Cancellation);
+        await _oneRead.WaitAsync(context.Cancellation);
         try
         {
             // Deriving a key takes long, and must not block the circuit of a page.
             using IDiskFile file = await Task.Run(open, context.Cancellation);
             await reads.WaitAsync(context);
-            BackupComparison comparison = await LongWork.RunAsync(() => Compare(query, file, context.Cancellation), context.Cancellation);
+            BackupComparison comparison = await ledger.RunAsync(
+                WorkKind.Backup, () => LongWork.RunAsync(() => Compare(query, file, context.Cancellation), context.Cancellation), context);
 
             // The caller may have lost the role meanwhile, or authentication may have been enabled.
             await RequireConfirmedRootAsync(context);
@@ -126,7 +130,7 @@ internal sealed class BackupReadService(
         }
         finally
         {
-            ConcurrentReads.Release();
+            _oneRead.Release();
         }
     }
 
@@ -143,7 +147,7 @@ internal sealed class BackupReadService(
             BackupHash.Verify(file);
         }
 
-        long maxBytes = memory.Largest(Ceilings.Differences);
+        long maxBytes = ledger.Memory.Largest(Ceilings.Differences);
         var backup = new BackupReader(file, Math.Max(maxBytes, MinPageLimitBytes));
         long backupRevision = backup.CurrentRevision();
         var comparer = new BackupComparer(query, reader.Range, HasLease, maxBytes);

@@ -2,6 +2,7 @@ using System.Text;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -16,7 +17,7 @@ public sealed class ChangeTimelineTests
         store.Put("/config/a", "1");
         store.Put("/other", "1");
         SlowChanges changes = new(new FakeChangeLogService(store));
-        ChangeTimeline timeline = new(changes, new ValueHistory(new FakeKeyValueService(store)), TimeProvider.System);
+        ChangeTimeline timeline = new(changes, new ValueHistory(new FakeKeyValueService(store), Interpretation.Host.Ledger), TimeProvider.System);
         Task first = timeline.LoadAsync(new ChangesAddress("/config/"), CallContext.None);
         await timeline.LoadAsync(new ChangesAddress("/other"), CallContext.None);
         changes.Answer.SetResult();
@@ -30,7 +31,7 @@ public sealed class ChangeTimelineTests
         FakeStore store = new();
         store.Put("/config/a", "1");
         SlowChanges changes = new(new FakeChangeLogService(store), answersFirst: true);
-        ChangeTimeline timeline = new(changes, new ValueHistory(new FakeKeyValueService(store)), TimeProvider.System);
+        ChangeTimeline timeline = new(changes, new ValueHistory(new FakeKeyValueService(store), Interpretation.Host.Ledger), TimeProvider.System);
         await timeline.LoadAsync(new ChangesAddress(), CallContext.None);
         ChangePlace place = Assert.Single(timeline.Groups!).Changes[0].Place;
         changes.Delay();

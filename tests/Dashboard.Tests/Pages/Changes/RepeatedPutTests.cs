@@ -7,6 +7,7 @@ using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Overview;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
@@ -51,7 +52,7 @@ public sealed class RepeatedPutTests : IAsyncDisposable
     public async Task Values_that_only_look_alike_are_not_the_same()
     {
         Put("web", "a", "b");
-        ValueHistory history = new(_context.Keys, (_, _, _) => (ByteString.Empty, ByteString.Empty));
+        ValueHistory history = new(_context.Keys, Interpretation.Host.Ledger, (_, _, _) => (ByteString.Empty, ByteString.Empty));
         RecordedChange update = new("web"u8.ToArray(), new ChangePlace(3, 0), ChangeKind.Updated, null);
         Assert.Null((await history.ReadChangeAsync(update, compacted: 0, CallContext.None)).RepeatedRevision);
     }

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services.Browsing;
 using WebEtcd.Node.Tests.Security;
@@ -23,7 +24,7 @@ public sealed class ValueWorkTests
                 () =>
                 {
                     Interlocked.Increment(ref started);
-                    ValueBudget.Hold(long.MaxValue);
+                    ValueBudget.Hold(ValueBudget.SmallBytes + 1);
                     return null;
                 },
                 _ => null),
@@ -32,7 +33,7 @@ public sealed class ValueWorkTests
         CallContext crowd = new() { Origin = new CallOrigin(default, "10.0.0.1") };
         using CancellationTokenSource callers = new();
         TaskCompletionSource<bool> released = new();
-        _ = ValueThreads.RunInTurnAsync(() => released.Task.Result, CancellationToken.None);
+        _ = node.Get<Ledger>().Threads.RunOnValueThreadAsync(() => released.Task.Result, CancellationToken.None);
         try
         {
             Task[] searches = [.. Enumerable.Range(0, 40).Select(_ => CountHitsAsync(node, costly, crowd, callers.Token))];
@@ -51,6 +52,51 @@ public sealed class ValueWorkTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_search_that_outgrows_its_grant_reports_each_key_of_its_revision_once(bool isPattern)
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        await PutAsync(node, keys: 4, valueBytes: 100_000);
+        await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("x") }, CallContext.None);
+        List<long> grants = [];
+        FindQuery query = new(default, "x", 10)
+        {
+            IsPattern = isPattern,
+            InValues = true,
+            ExcerptSource = (key, _) =>
+            {
+                Grant.Expect(key.SequenceEqual("k2"u8) ? WorkKind.PatternBytes : 0);
+                grants.Add(Grant.Current!.Bytes);
+                return null;
+            },
+        };
+
+        List<string> found = [];
+        await foreach (FindProgress progress in node.Get<IKeyBrowserService>().FindAsync(query, CallContext.None))
+        {
+            found.AddRange(progress.Hits.Select(static hit => System.Text.Encoding.UTF8.GetString(hit.Key)));
+            await node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes("ax") }, CallContext.None);
+        }
+
+        Assert.Equal(["x", "k0", "k1", "k2", "k3"], found);
+        Assert.True(grants[^1] > grants[0]);
+        Assert.Equal(0, node.Get<Ledger>().Memory.Work.UsedBytes);
+    }
+
+    [Fact]
+    public void A_repeated_search_skips_the_values_that_it_has_reported()
+    {
+        FindQuery query = new(default, "x", 10) { InNames = false, InValues = true };
+        using TextMatcher matcher = new("x", isPattern: false);
+        using NameMatcher names = new(query, matcher);
+        HitCollector collector = new(query, names, matcher, skippedHits: 1) { LooksAtValues = true };
+        collector.Visit(new() { Key = "a"u8, Value = "x"u8 });
+        collector.Visit(new() { Key = "b"u8, Value = "x"u8 });
+        Assert.Equal("b"u8.ToArray(), Assert.Single(collector.Take()).Key);
+    }
+
     [Fact]
     public async Task A_search_makes_its_excerpts_once_it_holds_64_KiB()
     {
@@ -62,7 +108,7 @@ public sealed class ValueWorkTests
         Assert.False(collector.HoldsEnough);
         collector.Visit(new() { Key = "b"u8, Value = "x"u8 });
         Assert.True(collector.HoldsEnough);
-        await collector.MakeExcerptsAsync(TestContext.Current.CancellationToken);
+        await collector.MakeExcerptsAsync(Interpretation.Host.Ledger.Threads, TestContext.Current.CancellationToken);
         Assert.False(collector.HoldsEnough);
     }
 

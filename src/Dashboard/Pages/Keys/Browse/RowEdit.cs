@@ -5,7 +5,7 @@ using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -59,7 +59,7 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
     /// <summary>Whether the key has this text as its value; false if it cannot be read.</summary>
     public async Task<bool> IsStoredAsync(RowServices services, CallContext call)
     {
-        KeyEditor editor = new(services.Keys);
+        KeyEditor editor = new(services.Keys, services.Ledger);
         await editor.LoadAsync(Key, call);
         return Value.Equals(editor.Current?.Value);
     }
@@ -67,7 +67,7 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
     /// <summary>Returns the change, or this edit with a <see cref="Problem"/>; neither if the key has this value already.</summary>
     public async Task<(KeyUndo? Change, RowEdit? Unsaved)> SaveAsync(RowServices services, CallContext call)
     {
-        KeyEditor editor = new(services.Keys);
+        KeyEditor editor = new(services.Keys, services.Ledger);
         await editor.LoadAsync(Key, call);
         if (editor.ReadError is null)
         {
@@ -81,7 +81,7 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
                 return (null, await WarnOfChangeAsync(editor.Current, services, call));
             }
 
-            if (!MayBreakSyntax && editor.Current is { } kv && await WarnOfSyntaxAsync(kv, call) is { } warned)
+            if (!MayBreakSyntax && editor.Current is { } kv && await WarnOfSyntaxAsync(kv, services.Ledger, call) is { } warned)
             {
                 return (null, warned);
             }
@@ -97,11 +97,11 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
             : (null, await WarnOfChangeAsync(editor.Conflict?.Theirs, services, call));
     }
 
-    private async Task<RowEdit?> WarnOfSyntaxAsync(KeyValue current, CallContext call)
+    private async Task<RowEdit?> WarnOfSyntaxAsync(KeyValue current, Ledger ledger, CallContext call)
     {
         try
         {
-            return await ValueAdmission.RunAsync(() => SyntaxBreak.Of(current.Value.ToStringUtf8(), Text), call) is { } format
+            return await ledger.InterpretAsync(() => SyntaxBreak.Of(current.Value.ToStringUtf8(), Text), call) is { } format
                 ? this with { Problem = $"This is no longer valid {SyntaxLanguage.Name(format)}.", IsWarned = true, MayBreakSyntax = true }
                 : null;
         }
@@ -127,4 +127,4 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
 }
 
 /// <param name="Keys">Reads values with their secrets, because undo writes them back.</param>
-internal sealed record RowServices(IKeyValueService Keys, IKeyBrowserService Browser, Masks Masks);
+internal sealed record RowServices(IKeyValueService Keys, IKeyBrowserService Browser, Ledger Ledger, Masks Masks);

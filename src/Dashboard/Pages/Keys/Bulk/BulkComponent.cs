@@ -63,7 +63,7 @@ public abstract class BulkComponent : AddressedPage
 
     /// <summary>Marks the values that would become invalid. A plan without an action is only a comparison of two revisions.</summary>
     private protected async Task<BulkPlan> MarkAsync(BulkPlan plan) =>
-        plan.Action is null ? plan : await new SyntaxMarks(GetKeysWithSecrets()).AddToAsync(plan, Call);
+        plan.Action is null ? plan : await new SyntaxMarks(GetKeysWithSecrets(), Ledger).AddToAsync(plan, Call);
 
     /// <summary>Makes a dry run whose result has more than the plan.</summary>
     /// <param name="read">Must not change what the form shows, because it may be outdated when it ends.</param>

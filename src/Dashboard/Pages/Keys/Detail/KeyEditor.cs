@@ -2,7 +2,7 @@ using Google.Protobuf;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -13,7 +13,7 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 /// Edits one key. Saving replaces exactly the revision that was read (compare-and-swap on <c>mod_revision</c>). If another user has changed the key meanwhile,
 /// nothing is saved: there is a <see cref="KeyConflict"/>, and the draft stays.
 /// </summary>
-public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = null)
+public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseService? leases = null)
 {
     /// <summary>The key as last read; null before the first read, and when it does not exist.</summary>
     public KeyValue? Current { get; private set; }
@@ -352,7 +352,7 @@ public sealed class KeyEditor(IKeyValueService keys, ILeaseService? leases = nul
         while (true)
         {
             (ValueDraft draft, KeyValue? current, KeyConflict? conflict) = (Value, Current, Conflict);
-            T result = await ValueAdmission.RunAsync(() => work(draft, current, conflict), call);
+            T result = await ledger.InterpretAsync(() => work(draft, current, conflict), call);
             if (draft == Value && conflict == Conflict)
             {
                 return result;

@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Keys.Detail;
@@ -13,7 +14,7 @@ public sealed class DraftTests
 
     public DraftTests()
     {
-        _editor = new KeyEditor(new FakeKeyValueService(_store));
+        _editor = new KeyEditor(new FakeKeyValueService(_store), Interpretation.Host.Ledger);
         _store.Put("k", "old");
     }
 

@@ -1,11 +1,13 @@
 using System.Text;
 using Bunit;
 using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Logic.Formatting;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
+using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
 
@@ -33,7 +35,9 @@ public sealed class HardValuePageTests
     {
         await using DashboardContext context = new();
         TaskCompletionSource<bool> released = new();
-        _ = ValueThreads.RunInTurnAsync(() => released.Task.Result, CancellationToken.None);
+        Ledger ledger = context.Services.GetRequiredService<Ledger>();
+        ledger.Memory.Resize(Ceilings.MinLimitBytes, Ceilings.HeapOf(Ceilings.MinLimitBytes));
+        _ = ledger.Threads.RunOnValueThreadAsync(() => released.Task.Result, CancellationToken.None);
         IRenderedComponent<ValueView> view;
         try
         {

@@ -1,6 +1,7 @@
 using System.Text;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -16,7 +17,7 @@ public sealed class KeyEditorTests
     public KeyEditorTests()
     {
         _keys = new FakeKeyValueService(_store);
-        _editor = new KeyEditor(_keys);
+        _editor = new KeyEditor(_keys, Interpretation.Host.Ledger);
     }
 
     private static CallContext Call => new() { Cancellation = TestContext.Current.CancellationToken };

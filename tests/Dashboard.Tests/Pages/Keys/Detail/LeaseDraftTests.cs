@@ -1,5 +1,6 @@
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys.Detail;
+using WebEtcd.Logic.Values;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
@@ -17,7 +18,7 @@ public sealed class LeaseDraftTests
     public LeaseDraftTests()
     {
         _keys = new FakeKeyValueService(_store);
-        _editor = new KeyEditor(_keys, leases: _leases);
+        _editor = new KeyEditor(_keys, Interpretation.Host.Ledger, leases: _leases);
     }
 
     [Theory]

@@ -1,9 +1,10 @@
 using Bunit;
 using Google.Protobuf;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Dashboard.Tests.Rendering;
-using WebEtcd.Logic.Values;
+using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Testing;
 
@@ -55,7 +56,7 @@ public sealed class WaitingEditorTests : IAsyncDisposable
     {
         KeyValue pair = new() { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFrom(HardValues.Crafted["deep-resource"](1)) };
         TxnResponse response = new() { Responses = { new ResponseOp { ResponseRange = new() { Count = 1, Kvs = { pair } } } } };
-        TakeTheTurn();
+        TakeTheValueThread();
         IRenderedComponent<TxnOutcome> outcome = _context.Render<TxnOutcome>(parameters => parameters.Add(p => p.Response, response));
         Assert.StartsWith("Waiting", outcome.Find(".txn-result__value").TextContent);
 
@@ -75,7 +76,8 @@ public sealed class WaitingEditorTests : IAsyncDisposable
         return _context.DisposeAsync();
     }
 
-    private void TakeTheTurn() => _ = ValueThreads.RunInTurnAsync(() => _released.Task.Result, CancellationToken.None);
+    private void TakeTheValueThread() =>
+        _ = _context.Services.GetRequiredService<Ledger>().Threads.RunOnValueThreadAsync(() => _released.Task.Result, CancellationToken.None);
 
     private async Task<IRenderedComponent<KeysPage>> TypeAsync(string text)
     {
@@ -83,7 +85,7 @@ public sealed class WaitingEditorTests : IAsyncDisposable
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=k");
         await page.WaitForAssertionAsync(() => page.Find("pre.value"), Patience.Long);
         await page.FindAll("button").Single(static button => button.TextContent == "Edit").ClickAsync();
-        TakeTheTurn();
+        TakeTheValueThread();
         await page.Find("textarea").ChangeAsync(text);
         return page;
     }

@@ -5,7 +5,6 @@ using WebEtcd.SystemTests.Crowds;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Memory;
 using WebEtcd.SystemTests.Upgrades;
-using WebEtcd.Testing;
 using static Microsoft.Playwright.Assertions;
 
 namespace WebEtcd.SystemTests.Browser.Journeys.Forms;
@@ -152,11 +151,11 @@ public sealed class LongTextJourneyTests(ChromiumFixture chromium) : ClusterTest
     private static ServerProgram ProgramOf(bool isRelease) => isRelease ? ServerProgram.Released() : ServerProgram.Target();
 
     /// <summary>Playwright would type the text, which takes a browser minutes for many lines.</summary>
-    private static Task SetAsync(ILocator field, string text) => field.EvaluateAsync(
+    private static async Task SetAsync(ILocator field, string text) => await field.EvaluateAsync(
         "(field, text) => { field.focus(); field.value = text; field.dispatchEvent(new Event('input', { bubbles: true })); }", text);
 
-    private static Task HasTextAsync(IPage page, string text) =>
-        page.WaitForFunctionAsync($"text => document.querySelector('{Editor}')?.value === text", text, new() { PollingInterval = 200 });
+    private static async Task HasTextAsync(IPage page, string text) =>
+        await page.WaitForFunctionAsync($"text => document.querySelector('{Editor}')?.value === text", text, new() { PollingInterval = 200 });
 
     private static async Task SaveLargeDraftAsync(IPage page, ClusterMember member)
     {
