@@ -34,15 +34,19 @@ internal abstract record CrowdRequest
 
 /// <param name="Token">Null for a stranger.</param>
 /// <param name="Cookie">The session of the pages; null for a stranger.</param>
-internal sealed record Visitor(string Name, string? Token, string? Cookie);
+/// <param name="Run">The ID of a bulk operation that has ended.</param>
+internal sealed record Visitor(string Name, string? Token, string? Cookie, string Run = "");
 
 internal sealed record HttpCall(string Method, string Target, byte[]? Body = null, string? ContentType = null) : CrowdRequest
 {
+    /// <summary>Stands for <see cref="Visitor.Run"/> in a target.</summary>
+    public const string RunMark = "RUN";
+
     public override string ToString() => $"{Method} {Target[..Math.Min(Target.Length, 80)]} with {Body?.Length ?? 0} bytes";
 
     public override async Task<string> SendAsync(HttpClient http, Visitor visitor, CancellationToken cancellation)
     {
-        using HttpRequestMessage request = new(new HttpMethod(Method), Target);
+        using HttpRequestMessage request = new(new HttpMethod(Method), Target.Replace(RunMark, visitor.Run, StringComparison.Ordinal));
         if (Body is not null)
         {
             // Without this, an early refusal would reach the client as a broken connection.
@@ -146,7 +150,7 @@ internal sealed record HubCall(string Method, string Arguments, int Headers = 0)
     }
 }
 
-/// <summary>Opens the live connection of a page, and calls an unknown method with a long text, as large as a draft.</summary>
+/// <summary>Opens the live connection of a page, and calls an unknown method with a long text.</summary>
 internal sealed record LiveCall(int Characters) : CrowdRequest
 {
     private readonly Lazy<byte[]> _messages = new(() =>

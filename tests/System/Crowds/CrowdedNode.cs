@@ -62,6 +62,8 @@ internal static class CrowdedNode
     public static async Task<(Visitor Stranger, Visitor User, string RootToken)> PrepareAsync(ServerNode node, HttpClient http)
     {
         await FillAsync(node, http);
+        using HttpResponseMessage import = await http.PostAsync("/api/v1/import/app/run/", new ByteArrayContent(HttpCases.File));
+        Visitor stranger = new("a stranger", null, null, import.Headers.GetValues("Etcd-Run").Single());
         await PostAsync(http, "auth/role/add", new { name = "app" });
         await PostAsync(http, "auth/role/grant", new { name = "app", perm = new { permType = "READWRITE", key = Utf8(Folder), range_end = Utf8("app0") } });
         foreach (string name in (string[])["root", "app"])
@@ -71,9 +73,12 @@ internal static class CrowdedNode
         }
 
         await PostAsync(http, "auth/enable", new { });
-        return (new Visitor("a stranger", null, null), new Visitor("a user", await SignInAsync(http, "app"), await OpenPagesAsync(http)),
-            await SignInAsync(http, "root"));
+        return (stranger, await SignInAgainAsync(http, stranger with { Name = "a user" }), await SignInAsync(http, "root"));
     }
+
+    /// <summary>Returns the user with a token and a session of its own.</summary>
+    public static async Task<Visitor> SignInAgainAsync(HttpClient http, Visitor user) =>
+        user with { Token = await SignInAsync(http, "app"), Cookie = await OpenPagesAsync(http) };
 
     public static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
 

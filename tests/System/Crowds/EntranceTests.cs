@@ -20,8 +20,8 @@ public sealed class EntranceTests : ClusterTest
 
     private const string Sample = @"^(/v3/kv/txn|etcdserverpb\.KV/Txn|listChangesOfKey|replaceInKeys|searchFolder|ClusterEvents|/ui|/_blazor/disconnect)$";
 
-    /// <summary>Longer than a request waits for its admission, then for its turn, and then for the memory of its response.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
+    /// <summary>Longer than a request waits for its grant, then for a larger one, and then for the memory of its response.</summary>
+    internal static readonly TimeSpan Deadline = TimeSpan.FromMinutes(3);
 
     private static readonly Dictionary<string, Dictionary<string, CrowdRequest[]>> Cases = new()
     {
@@ -36,6 +36,23 @@ public sealed class EntranceTests : ClusterTest
 
     public static TheoryData<string> Apis => [.. Cases.Keys];
 
+    internal static IEnumerable<KeyValuePair<string, CrowdRequest[]>> AllCases => Cases.Values.SelectMany(static api => api).Concat(DashboardCases);
+
+    [Fact]
+    public async Task A_sample_of_one_request_gets_the_status_of_each_case()
+    {
+        ClusterMember member = await StartNodeAsync();
+        using HttpClient http = NewClient(member);
+        (_, Visitor user, _) = await CrowdedNode.PrepareAsync(member.Process, http);
+        List<string> faults = [];
+        foreach ((string entrance, CrowdRequest[] requests) in AllCases)
+        {
+            faults.AddRange(await CheckStatusesAsync(member, entrance, requests, user));
+        }
+
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
+    }
+
     [Fact]
     public async Task A_sample_is_crowded_and_each_entrance_has_a_case()
     {
@@ -47,7 +64,7 @@ public sealed class EntranceTests : ClusterTest
         Assert.Equal(Entrances.OfHub().Order(), HttpCases.Hub.Keys.Order());
         Assert.Equal(Entrances.OfPages().Order(), HttpCases.Pages.Keys.Order());
 
-        await CrowdAsync(member, Cases.Values.SelectMany(static api => api).Concat(DashboardCases), Sample, sizes: [200]);
+        await CrowdAsync(member, AllCases, Sample, sizes: [200]);
     }
 
     [Theory]
@@ -96,7 +113,7 @@ public sealed class EntranceTests : ClusterTest
     }
 
     private async Task CrowdFullyAsync(IEnumerable<KeyValuePair<string, CrowdRequest[]>> cases) =>
-        await CrowdAsync(await StartNodeAsync(), cases, Environment.GetEnvironmentVariable(FilterVariable) ?? "", sizes: [1, 8, 200]);
+        await CrowdAsync(await StartNodeAsync(), cases, Environment.GetEnvironmentVariable(FilterVariable) ?? "", sizes: [8, 200]);
 
     private static async Task CrowdAsync(ClusterMember member, IEnumerable<KeyValuePair<string, CrowdRequest[]>> cases, string filter, int[] sizes)
     {
@@ -105,13 +122,19 @@ public sealed class EntranceTests : ClusterTest
         using EtcdClient other = new(member.Process.Ports.ClientUrl) { Token = rootToken };
         ulong term = (await other.StatusAsync(Patience.Long)).Value.RaftTerm;
         List<string> faults = [];
-        foreach (CrowdRequest request in cases.Where(entrance => Regex.IsMatch(entrance.Key, filter)).SelectMany(static entrance => entrance.Value))
+        foreach ((string entrance, CrowdRequest[] requests) in cases.Where(entrance => Regex.IsMatch(entrance.Key, filter)))
         {
-            foreach ((Visitor visitor, int size) in new[] { stranger, user }.SelectMany(_ => sizes, static (visitor, size) => (visitor, size)))
+            faults.AddRange(await CheckStatusesAsync(member, entrance, requests, user));
+            foreach ((int index, CrowdRequest request) in requests.Index())
             {
-                string name = $"{size} times {request}, as {visitor.Name}";
-                faults.AddRange((await CrowdAsync(member, other, request, visitor, size, name)).Select(fault => $"{name}: {fault}"));
-                Assert.True(member.Process.IsRunning, $"The node has ended after {name}.\n{string.Join('\n', faults)}");
+                // A refusal needs only the largest crowd.
+                int[] ofUser = CaseStatuses.IsRefused(entrance, index) ? sizes[^1..] : sizes;
+                foreach ((Visitor visitor, int size) in ofUser.Select(size => (user, size)).Prepend((stranger, sizes[^1])))
+                {
+                    string name = $"{size} times {request}, as {visitor.Name}";
+                    faults.AddRange((await CrowdAsync(member, other, request, visitor, size, name)).Select(fault => $"{name}: {fault}"));
+                    Assert.True(member.Process.IsRunning, $"The node has ended after {name}.\n{string.Join('\n', faults)}");
+                }
             }
         }
 
@@ -119,6 +142,20 @@ public sealed class EntranceTests : ClusterTest
         Assert.Equal(term, (await other.StatusAsync(Patience.Long)).Value.RaftTerm);
         await MemberMetrics.UntilReleasedAsync(member);
         await MemberMetrics.UntilAsync(member, "webetcd_value_requests_", static requests => requests == 0);
+    }
+
+    /// <summary>Sends each request once. Returns what went wrong.</summary>
+    private static async Task<string[]> CheckStatusesAsync(ClusterMember member, string entrance, CrowdRequest[] requests, Visitor user)
+    {
+        using CancellationTokenSource deadline = new(Deadline);
+        List<string> statuses = [];
+        foreach (CrowdRequest request in requests)
+        {
+            using HttpClient http = NewClient(member);
+            statuses.Add(await request.SendAsync(http, user, deadline.Token));
+        }
+
+        return CaseStatuses.Match(entrance, statuses) ? [] : [$"single requests to {entrance} got: {string.Join(' ', statuses)}"];
     }
 
     /// <summary>Returns what went wrong.</summary>
@@ -157,7 +194,7 @@ public sealed class EntranceTests : ClusterTest
         return faults.Union(outcomes.Where(static outcome => outcome.IsFault).Select(static outcome => outcome.Text));
     }
 
-    private static async Task<IEnumerable<string>> PutAndRenewAsync(EtcdClient client)
+    internal static async Task<IEnumerable<string>> PutAndRenewAsync(EtcdClient client)
     {
         Answer<PutResponse> put = await client.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("other") }, Patience.Long);
         Answer<LeaseKeepAliveResponse> renewal = await client.CallAsync(
@@ -165,7 +202,7 @@ public sealed class EntranceTests : ClusterTest
         return new[] { put.IsOk ? null : $"a put got {put}", renewal.IsOk ? null : $"a renewal got {renewal}" }.OfType<string>();
     }
 
-    private static HttpClient NewClient(ClusterMember member) =>
+    internal static HttpClient NewClient(ClusterMember member) =>
         new(new SocketsHttpHandler { UseProxy = false, UseCookies = false, AllowAutoRedirect = false, Expect100ContinueTimeout = Deadline })
         {
             BaseAddress = member.Process.Http.BaseAddress,

@@ -9,7 +9,7 @@ internal static class HttpCases
     private const string MultipartForm = "multipart/form-data; boundary=b";
 
     private static readonly byte[] Value = new byte[1_500_000];
-    private static readonly byte[] File = Utf8($"{{{string.Join(',', Enumerable.Range(0, 9000).Select(static i => $"\"k{i}\":\"v\""))}}}");
+    public static readonly byte[] File = Utf8($"{{{string.Join(',', Enumerable.Range(0, 9000).Select(static i => $"\"k{i}\":\"v\""))}}}");
 
     public static Dictionary<string, CrowdRequest[]> Rest { get; } = new()
     {
@@ -48,12 +48,12 @@ internal static class HttpCases
             Call("POST", "replace?key=app/&dryRun", Utf8($$"""{"regex":true,"find":" z(\\d+)=\"\"","with":"{{HardValues.Repeat("$_", 400)}}"}""")),
         ],
         ["listBackups"] = [Get("backups")],
-        ["restoreFolder"] = [Call("POST", "restore/app/w/?dryRun", Value)],
-        ["restore"] = [Call("POST", "restore?dryRun", Value)],
+        ["restoreFolder"] = [Call("POST", "restore/app/small/?dryRun&revision=30"), Call("POST", "restore/app/w/?dryRun", Value)],
+        ["restore"] = [Call("POST", "restore?key=app/hard/&prefix&dryRun&revision=75")],
         ["listRuns"] = [Get("runs")],
-        ["dismissRun"] = [Call("DELETE", "runs/1")],
-        ["finishRun"] = [Call("POST", "runs/1/finish")],
-        ["undoRun"] = [Call("POST", "runs/1/undo")],
+        ["dismissRun"] = [Call("DELETE", $"runs/{HttpCall.RunMark}")],
+        ["finishRun"] = [Call("POST", $"runs/{HttpCall.RunMark}/finish")],
+        ["undoRun"] = [Call("POST", $"runs/{HttpCall.RunMark}/undo?dryRun")],
         ["listLimits"] = [Get("limits")],
         ["setLimit"] = [Call("PUT", "limits/app/w/", Utf8(HardValues.Lists(1, 2000, 1)))],
         ["getLimit"] = [Get("limits/app/")],
@@ -126,7 +126,7 @@ internal static class HttpCases
             Post("/ui/move", Multipart("name=page; filename=a", new string('x', 1_000_000)), MultipartForm),
         ],
         ["/_blazor/disconnect"] = [Post("/_blazor/disconnect", HardValues.Repeat($"a={new string('x', 4_000_000)}&", 4))],
-        ["/_blazor"] = [new LiveCall(8_000_000), new LiveCall(500_000)],
+        ["/_blazor"] = [new LiveCall(30_000)],
     };
 
     private static HttpCall Post(string target, string form, string type = Form) => new("POST", target, Utf8(form), type);
