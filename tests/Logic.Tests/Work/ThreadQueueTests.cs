@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using WebEtcd.Logic.Work;
 using WebEtcd.Testing;
 
@@ -51,6 +52,37 @@ public sealed class ThreadQueueTests
         (int Number, Thread Thread)[] results = await Task.WhenAll(waiting);
         Assert.Equal([1, 2, 3, 4, 5], results.Select(static result => result.Number));
         Assert.Single(results.DistinctBy(static result => result.Thread));
+    }
+
+    [Fact]
+    public async Task A_canceled_task_leaves_the_queue_while_the_thread_is_busy()
+    {
+        ThreadQueue threads = new("tests", mostThreads: 1, Patience.Long);
+        TaskCompletionSource<int> released = new();
+        _ = threads.RunAsync(() => released.Task.Result, CancellationToken.None);
+        try
+        {
+            WeakReference canceled = QueueAndCancel(threads);
+            await Patience.UntilAsync(() =>
+            {
+                GC.Collect();
+                return !canceled.IsAlive;
+            });
+        }
+        finally
+        {
+            released.SetResult(0);
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference QueueAndCancel(ThreadQueue threads)
+    {
+        using CancellationTokenSource caller = new();
+        Task<int> task = threads.RunAsync(static () => 0, caller.Token);
+        caller.Cancel();
+        Assert.True(task.IsCanceled);
+        return new WeakReference(task);
     }
 
     private static Task<T> RunAsync<T>(ThreadQueue threads, Func<T> work) => threads.RunAsync(work, CancellationToken.None).Soon();

@@ -107,6 +107,14 @@ public sealed class NewerBackupCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task The_check_of_the_latest_state_reads_only_the_file()
+    {
+        await SaveAsync(newerBackups: 1);
+
+        Assert.Matches(@"not checked for damage: (\d+) of \1 files", await RunAsync(0, "list", Place, "--check=latest"));
+    }
+
+    [Fact]
     public async Task The_check_lists_again_if_the_file_is_pruned_meanwhile()
     {
         string[] files = await SaveAsync(newerBackups: 2);

@@ -163,6 +163,16 @@ public sealed class NewerBackupRulesTests
     }
 
     [Fact]
+    public void An_unread_note_does_not_hide_the_gap_of_a_chain()
+    {
+        _files.AddPiece(Chain, 60, 70);
+        _files.AddBackup(NameAt(80), null);
+
+        PlaceListing place = _files.ToListing() with { UnusableNotes = [new FileVerdict(Verdict.NotRead, "note")] };
+        Assert.Equal(LatestOutcome.Incomplete, Choose(place).Outcome);
+    }
+
+    [Fact]
     public void A_newer_file_does_not_settle_a_rival_chain_or_a_fork()
     {
         _files.AddBackup(NoteOf(60, OwnDirectory));

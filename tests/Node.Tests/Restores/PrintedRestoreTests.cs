@@ -71,6 +71,14 @@ public sealed class PrintedRestoreTests : IDisposable
         Assert.Equal(isRefused, output.Contains("--initial-cluster", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_cluster_size_without_join_leaves_the_list_complete()
+    {
+        NodeOptions options = Parse(["--name=n1", "--initial-advertise-peer-urls=http://127.0.0.1:1", Three, "--cluster-size=3"]);
+
+        Assert.Contains(Three.Split('=', 2)[1], PrintedCommand.RestoreIn(RefuseBesideEtcd(options)));
+    }
+
     private static NodeOptions Parse(string[] flags)
     {
         NodeOptionsResult parsed = NodeOptionsParser.Parse(flags, new Dictionary<string, string?>());
