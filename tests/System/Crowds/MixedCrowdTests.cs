@@ -36,20 +36,27 @@ public sealed class MixedCrowdTests : ClusterTest
         async Task<double> ReadKeyBytesAsync() =>
             Ceilings.PoolOf(heapBytes) - await MemberMetrics.ReadAsync(member, "webetcd_memory_share_limit_bytes{share=\"connections\"}");
 
-        // The metric follows the store with a delay. The long names of the crowded node alone have 10 MiB.
-        await Eventually.TrueAsync("the memory of the keys", async () => await ReadKeyBytesAsync() > 10 << 20);
-        double missingBytes = (0.955 * Ceilings.KeysOf(heapBytes)) - await ReadKeyBytesAsync();
         using EtcdClient root = new(member.Process.Ports.ClientUrl) { Token = rootToken };
-        foreach (int[] numbers in Enumerable.Range(0, (int)(missingBytes / (NameBytes + 170))).Chunk(100))
-        {
-            IEnumerable<RequestOp> puts = numbers.Select(static number => new RequestOp
-            {
-                RequestPut = new() { Key = ByteString.CopyFromUtf8($"fill/{number}/".PadRight(NameBytes, 'n')) },
-            });
-            _ = (await root.TxnAsync(new TxnRequest { Success = { puts } }, Patience.Long)).Value;
-        }
+        double wantedBytes = 0.95 * Ceilings.KeysOf(heapBytes);
+        int written = 0;
 
-        await Eventually.TrueAsync("a store that is 95 % full", async () => await ReadKeyBytesAsync() >= 0.945 * Ceilings.KeysOf(heapBytes));
+        // The metric follows the store with a delay, so each round fills only half of what is missing.
+        for (double keyBytes; (keyBytes = await ReadKeyBytesAsync()) < wantedBytes;)
+        {
+            int count = Math.Max(50, (int)((wantedBytes - keyBytes) / 2 / NameBytes));
+            foreach (int[] numbers in Enumerable.Range(written, count).Chunk(100))
+            {
+                IEnumerable<RequestOp> puts = numbers.Select(static number => new RequestOp
+                {
+                    RequestPut = new() { Key = ByteString.CopyFromUtf8($"fill/{number}/".PadRight(NameBytes, 'n')) },
+                });
+                _ = (await root.TxnAsync(new TxnRequest { Success = { puts } }, Patience.Long)).Value;
+            }
+
+            written += count;
+            double leastBytes = keyBytes + ((long)count * NameBytes);
+            await Eventually.TrueAsync("the memory of the new keys", async () => await ReadKeyBytesAsync() >= leastBytes);
+        }
     }
 
     private async Task CrowdAsync(long limitMiB, int mixes)
