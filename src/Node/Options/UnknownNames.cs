@@ -74,6 +74,7 @@ internal sealed partial class UnknownNames(List<string> errors, IgnoredSettings 
         string hint = HintOf(hinted is null ? null : Flag.EnvironmentName(hinted));
         string step = file is null ? "Correct its name, or remove it." : $"Set {hinted} in {file}, or remove the variable.";
         string? option = text.Length == 0 ? null : intended;
-        ignored.Add(new(option, text, $"{problem} and has no effect{hint}", $"{problem}{hint} {step}") { Hinted = hinted });
+        string warning = name == RootPassword.IgnoredVariable ? $"{name} does not enable authentication." : $"{problem} and has no effect{hint}";
+        ignored.Add(new(option, text, warning, $"{problem}{hint} {step}") { Hinted = hinted });
     }
 }

@@ -11,7 +11,8 @@ namespace WebEtcd.Node.Standby;
 /// <param name="readSourceRevision">A linearizable read of the source. Throws <see cref="FollowSourceException"/>.</param>
 internal sealed class SourceReadBarrier(Func<bool> isCopy, Func<Task<long>> readSourceRevision, RevisionWaits revisions, TimeProvider time)
 {
-    private const string Alternative = "A serializable read needs no source, but may return old data (etcdctl: --consistency=s, REST: ?serializable)";
+    private const string Alternative =
+        "A serializable read needs no source, but may return old data (etcdctl: --consistency=s, REST: ?serializable on /api/v1/keys)";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(7);
 

@@ -99,8 +99,11 @@ public sealed class UnknownNamesTests
         Assert.Contains("has no effect", Assert.Single(result.Warnings), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_variable_that_can_stop_a_node_is_not_said_to_have_no_effect() =>
+        Assert.Equal("ETCD_ROOT_PASSWORD does not enable authentication.", Assert.Single(Parse("", "ETCD_ROOT_PASSWORD=x").Warnings));
+
     [Theory]
-    [InlineData("ETCD_ROOT_PASSWORD", "x", ".")]
     [InlineData("ETCD_PORT", "2379", ".")]
     [InlineData("ETCD_", "x", ".")]
     [InlineData("ETCD_PEER_CA_FILE", "ca.pem", ".")]
