@@ -67,6 +67,11 @@ internal sealed partial class LinearRegex
         // Nothing stops an untimed search, so its text must be short enough for the rest of the grant.
         long untimedCharacters = Math.Min(MaxUntimedWork / States, IsLimited ? (_grantBytes - _allBytes) / BytesPerCharacter : int.MaxValue);
         bool isTimed = text.Length > untimedCharacters;
+        if (!isTimed && !IsLimited)
+        {
+            return First(Untimed, text, start);
+        }
+
         Regex regex = isTimed ? _timed : Untimed;
         long startedAt = isTimed ? Stopwatch.GetTimestamp() : 0;
         while (true)
