@@ -29,6 +29,19 @@ public sealed class OneWayTests
             code.Contains(".CallUrlAsync", StringComparison.Ordinal) || code.Contains(".CallAddressAsync", StringComparison.Ordinal);
     }
 
+    /// <summary>A plan that is made elsewhere would miss the rules of its kind.</summary>
+    [Fact]
+    public void Bulk_operations_are_planned_only_through_RunService()
+    {
+        string[] parts = ["RunPlanner", "BulkPlanner", "ReplacePlanner", "RestorePlanner", "UndoPlanner", "SyntaxMarks", "KeyRules"];
+        Assert.All(parts, part => Assert.Contains(Repository.Files, file => IsOfRuns(file) && Repository.Text(file).Contains($" {part}(")));
+        Assert.DoesNotContain(
+            Repository.Files.Where(file => file.StartsWith("src/", StringComparison.Ordinal) && Path.GetExtension(file) is ".cs" or ".razor"),
+            file => !IsOfRuns(file) && parts.Any(Repository.Text(file).Contains));
+
+        static bool IsOfRuns(string file) => file.StartsWith("src/Logic/Runs/", StringComparison.Ordinal);
+    }
+
     /// <summary>It matches loose arguments to parameters by their types at run time, so two numbers can change places unnoticed.</summary>
     [Fact]
     public void No_object_is_made_by_ActivatorUtilities() =>

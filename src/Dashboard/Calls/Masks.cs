@@ -31,6 +31,8 @@ internal sealed class Masks(IReadOnlyList<byte[]> prefixes, bool hidesSecrets = 
     public static readonly EtcdError PlaceholderRefusal = new(
         StatusCode.InvalidArgument, "This value contains the placeholder of a hidden secret, so it was not written. Open the key to edit it.");
 
+    public IReadOnlyList<byte[]> Prefixes => prefixes;
+
     public bool HasPrefixes => prefixes.Count > 0;
 
     private bool HidesSecretsNow => hidesSecrets && isSwitchedOff?.Invoke() != true;

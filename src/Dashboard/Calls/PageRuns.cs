@@ -10,7 +10,12 @@ internal sealed class PageRuns(RunService service, PageServices pages) : Restric
 {
     public int MostKeys => Reading.MostKeys;
 
-    public long MostWrittenBytes => Reading.MostWrittenBytes;
+    /// <summary>Makes a dry run with the masks of the page.</summary>
+    /// <exception cref="EtcdException">The request is impossible, or its keys cannot be read.</exception>
+    public Task<BulkPlan> PlanAsync(RunRequest request, CallContext call) => Reading.PlanAsync(
+        request,
+        new PlanSources(Pages.GetKeysWithSecrets(), Pages.Get<IKeyBrowserService>(), Pages.Get<IChangeLogService>(), Pages.Masks.Prefixes),
+        call);
 
     /// <inheritdoc cref="RunService.Forecast"/>
     public StepForecast Forecast(BulkPlan plan) => Reading.Forecast(plan);

@@ -3,7 +3,7 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Dashboard.Navigation;
 
 /// <summary>State of the Keys page while it restores a folder, undoes a transaction or a run, or finishes a run.</summary>
-/// <param name="Prefix">The folder, in the format of <c>KeyText</c>; empty for all keys. With <paramref name="Undo"/>, any prefix.</param>
+/// <param name="Prefix">The folder, in the format of <c>KeyText</c>; empty for all keys. An undo covers all folders.</param>
 /// <param name="AsOf">The revision or time that is restored, as it was typed.</param>
 /// <param name="Undo">Revision of the transaction whose keys are restored to the revision before it; 0 to restore all keys as of <paramref name="AsOf"/>.</param>
 internal sealed record RestoreAddress(string Prefix, string AsOf, long Undo = 0)

@@ -78,14 +78,6 @@ internal sealed class ValueHistory(IKeyValueService keys, Ledger ledger, PairMas
         return briefs;
     }
 
-    /// <summary>Compares two values of a key as a page may show them.</summary>
-    public async Task<ValueDiff> CompareAsync(ReadOnlyMemory<byte> key, ByteString? before, ByteString? after, CallContext call)
-    {
-        // Two steps, because a comparison that needs the value thread is repeated, and hiding can be slow.
-        (before, after) = await HideAsync(key, before, after, call);
-        return await ledger.InterpretAsync(() => ValueDiff.Of(before, after), call);
-    }
-
     private async Task<(DiffBrief? Brief, int Bytes)> ReadBriefAsync(ReadOnlyMemory<byte> key, long earlier, long later, CallContext call)
     {
         (ByteString? before, ByteString? after) = await ReadPairAsync(key, earlier, later, call);

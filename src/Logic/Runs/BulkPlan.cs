@@ -1,8 +1,10 @@
 using Google.Protobuf;
+using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Search;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
+using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
@@ -35,7 +37,7 @@ public enum PlannedChange
     /// <summary>The key has the only copy of a value, whose earlier key cannot come back.</summary>
     OnlyCopy,
 
-    /// <summary>The key has a lease now, so it belongs to a running program. A prune or a restore by REST spares it.</summary>
+    /// <summary>The key or its source has a lease now, and the <see cref="LeaseRule"/> of the run spares it.</summary>
     Leased,
 }
 
@@ -66,13 +68,27 @@ public sealed record PlannedKey(byte[] Key, PlannedChange Change, long ModRevisi
     /// <summary>The different changes that a replacement makes in the value, without secrets; empty for other plans.</summary>
     public IReadOnlyList<WordChange> Words { get; init; } = [];
 
-    /// <summary>The lease of a restored key, 0 for no lease; null for other keys.</summary>
+    /// <summary>The lease that the run gives the key, 0 for no lease; null if the key keeps its own, or gets that of its source.</summary>
     public long? Lease { get; init; }
+
+    /// <summary>The lease that the key has when the plan is made; 0 for none. The plan of a deletion does not read it.</summary>
+    public long CurrentLease { get; init; }
+
+    /// <summary>The lease of <see cref="Source"/>; 0 for none.</summary>
+    public long SourceLease { get; init; }
+
+    /// <summary>For <see cref="PlannedChange.Leased"/>: the key or its source belongs to a lock or an election.</summary>
+    public bool IsLock { get; init; }
+
+    /// <summary>For <see cref="PlannedChange.Forbidden"/> and <see cref="PlannedChange.OnlyCopy"/>, what would otherwise happen.</summary>
+    public PlannedChange? Intended { get; init; }
 
     /// <summary>The <see cref="Key"/> of another key of the plan, the same array. This key is written only if that one is. Usually null.</summary>
     public byte[]? Needs { get; init; }
 
     public bool IsPut => Change is PlannedChange.New or PlannedChange.Changed;
+
+    public PlannedKey ForbiddenUnless(bool isAllowed) => isAllowed ? this : this with { Change = PlannedChange.Forbidden, Intended = Change };
 }
 
 /// <summary>The result of a dry run: changes to many keys, in key order. <see cref="RunService"/> applies them.</summary>
@@ -105,8 +121,8 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     /// <summary>Whether the action may concern keys that the user may not read. They are not in <see cref="Keys"/>, and stay as they are.</summary>
     public bool HasHiddenKeys { get; init; }
 
-    /// <summary>The number of keys that the action was meant to write, and that the plan leaves alone.</summary>
-    public int LeftCount => Keys.Count(key => key.Change is not (PlannedChange.Unchanged or PlannedChange.Kept) || IsWritten(key)) - Writes.Count;
+    /// <summary>Only a replacement has it.</summary>
+    public SearchExtent? Search { get; init; }
 
     public bool IsRestore => Kind is RunKind.Restore or RunKind.Undo;
 
@@ -139,6 +155,9 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
 
     public bool IsWritten(PlannedKey key) => IsWritten(key, Removes);
 
+    /// <summary>Whether the user can tick the row. The only copy of a value is offered too, because equal values can be unrelated.</summary>
+    public bool IsOffered(PlannedKey key) => IsWritten(key) || key.Change == PlannedChange.OnlyCopy;
+
     /// <summary>Refuses a plan whose run would end at a key that no request can hold.</summary>
     /// <param name="mostBytes">The most bytes of one name with its value.</param>
     /// <exception cref="EtcdException">A key is too large.</exception>
@@ -159,6 +178,29 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
 
     /// <summary>The same plan without the writes that are not ticked.</summary>
     public BulkPlan Choose(Func<PlannedKey, bool> isTicked) => With([.. Keys.Where(key => !IsWritten(key) || isTicked(key))]);
+
+    /// <summary>As <see cref="Choose"/>, but it also writes the only copies that the user has ticked.</summary>
+    public BulkPlan ChooseOffered(Func<PlannedKey, bool> isTicked) => With(
+    [
+        .. Keys.Where(key => !IsWritten(key) || isTicked(key))
+            .Select(key => key is { Change: PlannedChange.OnlyCopy, Intended: { } intended } && isTicked(key)
+                ? key with { Change = intended, Intended = null }
+                : key),
+    ]);
+
+    /// <summary>Reads the values of a key before and after the run; null where it does not exist.</summary>
+    internal async Task<(ByteString? Before, ByteString? After)> ReadValuesAsync(PlannedKey key, ValueHistory history, CallContext call)
+    {
+        ByteString? before = key.ModRevision > 0 ? await history.ReadAsync(key.Key, Revision, call) : null;
+        ByteString? after = key switch
+        {
+            { Change: PlannedChange.Deleted } or { Intended: PlannedChange.Deleted } => null,
+            { Value: { } value } => value,
+            { Source: { } source } => await history.ReadAsync(source, Revision, call),
+            _ => await history.ReadAsync(key.Key, RestoredRevision ?? Revision, call),
+        };
+        return (before, after);
+    }
 
     private static PlannedKey[] WritesOf(IReadOnlyList<PlannedKey> keys, bool removes)
     {

@@ -11,12 +11,6 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 
-/// <summary>How keys are copied to another folder.</summary>
-/// <param name="Removes">Delete the copied keys afterwards, which moves them.</param>
-/// <param name="Overwrites">Replace existing keys that have other values.</param>
-/// <param name="KeepsLeases">Attach each copy to the lease of its source; otherwise copies have no lease.</param>
-public sealed record CopyOptions(bool Removes, bool Overwrites, bool KeepsLeases);
-
 /// <summary>Which keys the user can write on this dashboard.</summary>
 /// <param name="IsMasked">Whether the dashboard hides the value of a key. Such values are not written either.</param>
 internal sealed record KeyRules(WriteRights Rights, Func<byte[], bool> IsMasked)
@@ -91,24 +85,33 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         return scope.Contains.Length > 0 ? plan : await AddOtherKeysAsync(plan, targetScope, call);
     }
 
+    /// <summary>Plans to make a folder equal to a file, as a choice among their differences.</summary>
+    public async Task<BulkPlan> CompareAsync(KeyFile file, FolderChange target, CallContext call)
+    {
+        // Only the ticked keys are written, and their sizes are checked when the run starts.
+        BulkPlanner unlimited = new(keys, rules with { MostWrittenBytes = long.MaxValue });
+        BulkPlan plan = await unlimited.ImportAsync(file, target, overwrites: true, call) with { IsChoice = true };
+
+        // All other keys of the store are no differences from a file.
+        return target.To.Length > 0 ? await AddOtherKeysAsync(plan, KeyScope.Of(target.To), call) : plan;
+    }
+
     /// <summary>Adds the deletions of the keys of a scope that the plan does not have.</summary>
-    /// <param name="sparesLeased">Keys with a lease are listed, and stay.</param>
     /// <exception cref="EtcdException">The scope cannot be read, or has too many other keys.</exception>
-    public async Task<BulkPlan> AddOtherKeysAsync(BulkPlan plan, KeyScope scope, CallContext call, bool sparesLeased = false)
+    private async Task<BulkPlan> AddOtherKeysAsync(BulkPlan plan, KeyScope scope, CallContext call)
     {
         HashSet<ByteString> planned = [.. plan.Keys.Select(key => UnsafeByteOperations.UnsafeWrap(key.Key))];
-        KeyReader reader = new(keys, plan.Revision) { MostKeys = rules.MostKeys, ReadsLeases = sparesLeased, IsWanted = kv => !planned.Contains(kv.Key) };
-        List<PlannedKey> others = await reader.ReadAsync(
-            scope, keysOnly: true, kv => sparesLeased && kv.Lease != 0 ? PlanDeletion(kv) with { Change = PlannedChange.Leased } : PlanDeletion(kv), call);
+        KeyReader reader = new(keys, plan.Revision) { MostKeys = rules.MostKeys, ReadsLeases = true, IsWanted = kv => !planned.Contains(kv.Key) };
+        List<PlannedKey> others = await reader.ReadAsync(scope, keysOnly: true, kv => PlanDeletion(kv) with { CurrentLease = kv.Lease }, call);
         PlannedKey[] all = [.. plan.Keys, .. others];
         Array.Sort(all, static (left, right) => left.Key.AsSpan().SequenceCompareTo(right.Key));
         return plan.With(all) with { Revision = reader.Revision };
     }
 
-    /// <summary>Plans to make a folder equal to a file, except for the keys with a lease that the file lacks.</summary>
+    /// <summary>Plans to make a folder equal to a file.</summary>
     /// <exception cref="EtcdException">The folder cannot be read as a whole, or the file does not seem to be meant for it.</exception>
     /// <exception cref="InvalidDataException">The file has no keys.</exception>
-    public async Task<BulkPlan> PruneAsync(KeyFile file, FolderChange target, CallContext call)
+    public async Task<BulkPlan> PruneAsync(KeyFile file, FolderChange target, bool replacesAll, CallContext call)
     {
         if (file.Count == 0)
         {
@@ -116,9 +119,9 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         }
 
         BulkPlan import = await ImportAsync(file, target, overwrites: true, call);
-        BulkPlan plan = await AddOtherKeysAsync(import, KeyScope.Of(target.To), call, sparesLeased: true);
-        if (import.Keys.All(key => key.ModRevision == 0)
-            && plan.Keys.FirstOrDefault(key => key is { ModRevision: > 0, Change: not PlannedChange.Leased }) is { } deleted)
+        BulkPlan plan = await AddOtherKeysAsync(import, KeyScope.Of(target.To), call);
+        if (!replacesAll && import.Keys.All(key => key.ModRevision == 0)
+            && plan.Keys.FirstOrDefault(key => key is { ModRevision: > 0, CurrentLease: 0 }) is { } deleted)
         {
             FolderChange best = target.BestFor(file, plan.Keys.Where(key => key.ModRevision > 0).Select(key => key.Key));
             string from = ReferenceEquals(best, target) ? "from=FOLDER" : $"from={KeyText.Format(best.From)}";
@@ -128,7 +131,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
                 $"None of the keys that the file gives exists, so its names probably do not line up with {KeyText.Format(target.To)}: "
                 + $"it would create {created} and delete {KeyText.Format(deleted.Key)}. Nothing was written. "
                 + $"To say which leading folder of the file's names stands for {KeyText.Format(target.To)}, add '{from}'. "
-                + $"Only if {created} is really meant, import the file once without prune. The next prune then deletes the old keys.");
+                + "If all keys are really to be replaced, add 'replaceAll'.");
         }
 
         // An import of the same file without prune must not count as the end of an unfinished prune.
@@ -156,24 +159,24 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
     private PlannedKey PlanDeletion(KeyValue kv)
     {
         byte[] name = kv.Key.ToByteArray();
-        return new PlannedKey(name, rules.MayDelete(name) ? PlannedChange.Deleted : PlannedChange.Forbidden, kv.ModRevision, 0);
+        return new PlannedKey(name, PlannedChange.Deleted, kv.ModRevision, 0).ForbiddenUnless(rules.MayDelete(name));
     }
 
     private PlannedKey PlanImport(byte[] name, byte[] value, ExistingKey? existing, bool overwrites)
     {
-        byte[] digest = SHA256.HashData(value);
+        PlannedKey key = new(name, ChangeOf(existing, SHA256.HashData(value), overwrites), existing?.ModRevision ?? 0, value.Length)
+        {
+            Value = UnsafeByteOperations.UnsafeWrap(value),
+            CurrentLease = existing?.Lease ?? 0,
+        };
 
         // An equal value needs no permission to write, so a reader can check a folder for drift. A masked value cannot be compared.
-        bool isEqual = existing is not null && existing.Digest.AsSpan().SequenceEqual(digest) && !rules.IsMasked(name);
-        PlannedChange change = isEqual ? PlannedChange.Unchanged : ChangeOf(name, existing, digest, overwrites);
-        return new PlannedKey(name, change, existing?.ModRevision ?? 0, value.Length) { Value = UnsafeByteOperations.UnsafeWrap(value) };
+        return key.ForbiddenUnless(key.Change == PlannedChange.Unchanged ? !rules.IsMasked(name) : rules.MayPut(name));
     }
 
     private PlannedKey PlanCopy(Source source, byte[] name, ExistingKey? existing, CopyOptions options)
     {
-        PlannedChange change = rules.IsMasked(source.Key) || (options.Removes && !rules.MayDelete(source.Key))
-            ? PlannedChange.Forbidden
-            : ChangeOf(name, existing, source.Digest, options.Overwrites);
+        PlannedChange change = ChangeOf(existing, source.Digest, options.Overwrites);
 
         // A move deletes its source, so a target with the same value but another lease is not the same key.
         if (change == PlannedChange.Unchanged && options.Removes && existing?.Lease != (options.KeepsLeases ? source.Lease : 0))
@@ -181,12 +184,18 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
             change = options.Overwrites ? PlannedChange.Changed : PlannedChange.Kept;
         }
 
-        return new PlannedKey(name, change, existing?.ModRevision ?? 0, source.ValueBytes) { Source = source.Key, SourceRevision = source.ModRevision };
+        PlannedKey key = new(name, change, existing?.ModRevision ?? 0, source.ValueBytes)
+        {
+            Source = source.Key,
+            SourceRevision = source.ModRevision,
+            SourceLease = source.Lease,
+            CurrentLease = existing?.Lease ?? 0,
+        };
+        return key.ForbiddenUnless(rules.MayPut(name) && !rules.IsMasked(source.Key) && (!options.Removes || rules.MayDelete(source.Key)));
     }
 
-    private PlannedChange ChangeOf(byte[] name, ExistingKey? existing, byte[] digest, bool overwrites) =>
-        !rules.MayPut(name) ? PlannedChange.Forbidden
-        : existing is null ? PlannedChange.New
+    private static PlannedChange ChangeOf(ExistingKey? existing, byte[] digest, bool overwrites) =>
+        existing is null ? PlannedChange.New
         : existing.Digest.AsSpan().SequenceEqual(digest) ? PlannedChange.Unchanged
         : overwrites ? PlannedChange.Changed
         : PlannedChange.Kept;

@@ -1,4 +1,5 @@
 using WebEtcd.Logic.Files;
+using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 
@@ -8,10 +9,21 @@ namespace WebEtcd.Logic.Runs;
 /// <param name="Folder">The folder that all names start with.</param>
 internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<NamedValue> Values)
 {
+    /// <summary>The keys of locks and elections that are left out. Imported without their leases, they would block for ever.</summary>
+    public int OmittedLocks { get; init; }
+
     /// <exception cref="InvalidDataException">The keys are too large for one file.</exception>
     public static async Task<KeyExport> ReadAsync(IKeyValueService keys, KeyScope scope, int mostBytes, CallContext call)
     {
-        KeyReader reader = new(keys);
+        int locks = 0;
+        bool IsExported(KeyValue kv)
+        {
+            bool isLock = QueueKey.TryName(kv.Key.Span, kv.Lease, out _);
+            locks += isLock ? 1 : 0;
+            return !isLock;
+        }
+
+        KeyReader reader = new(keys) { IsWanted = IsExported };
         long totalBytes = 0;
         List<NamedValue> values = await reader.ReadAsync(
             scope,
@@ -20,7 +32,7 @@ internal sealed record KeyExport(byte[] Folder, long Revision, IReadOnlyList<Nam
                 ? new NamedValue(kv.Key.ToByteArray(), kv.Value.ToByteArray())
                 : throw new InvalidDataException($"These are more than {Units.Bytes(mostBytes)}: export folder by folder."),
             call);
-        return new KeyExport(scope.Folder, reader.Revision, values);
+        return new KeyExport(scope.Folder, reader.Revision, values) { OmittedLocks = locks };
     }
 
     /// <param name="isRelative">Leave the folder out of the names, so that the file can be imported into another one.</param>

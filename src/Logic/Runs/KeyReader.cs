@@ -67,7 +67,7 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
     }
 
     /// <summary>Reads single keys, in the order of their names; null for a key that does not exist.</summary>
-    public async Task<List<T?>> ReadAsync<T>(IReadOnlyList<byte[]> names, Func<KeyValue, T> convert, CallContext call)
+    public async Task<List<T?>> ReadAsync<T>(IReadOnlyList<byte[]> names, Func<KeyValue, T> convert, CallContext call, bool keysOnly = false)
         where T : class
     {
         List<T?> results = [];
@@ -76,7 +76,7 @@ internal sealed class KeyReader(IKeyValueService keys, long revision = 0)
             TxnRequest txn = new();
             txn.Success.Add(chunk.Select(name => new RequestOp
             {
-                RequestRange = new RangeRequest { Key = ByteString.CopyFrom(name), Revision = Revision, Serializable = _isLocal },
+                RequestRange = new() { Key = ByteString.CopyFrom(name), Revision = Revision, Serializable = _isLocal, KeysOnly = keysOnly },
             }));
             TxnResponse answer = await ReadAsync(txn, call);
             Revision = Revision > 0 ? Revision : answer.Header.Revision;

@@ -17,8 +17,8 @@ internal static class OnlyCopies
 {
     /// <param name="keys">In key order.</param>
     /// <param name="lostValues">Hashes of values that others have deleted since, and that the undo does not bring back.</param>
-    /// <param name="isMove">Each written key had a source, also if the user may not read that.</param>
-    public static PlannedKey[] Protect(IReadOnlyList<UndoneKey> keys, IEnumerable<string> lostValues, bool isMove)
+    /// <param name="kind">The kind of the undone run; null for a transaction.</param>
+    public static PlannedKey[] Protect(IReadOnlyList<UndoneKey> keys, IEnumerable<string> lostValues, RunKind? kind)
     {
         Dictionary<UndoneKey, UndoneKey?> sources = new(ReferenceEqualityComparer.Instance);
         UndoneKey[] copies =
@@ -29,7 +29,9 @@ internal static class OnlyCopies
         // A move writes a copy, and deletes its source next. Its undo does the same in the other direction.
         Dictionary<ChangePlace, UndoneKey> copyAt = copies.ToDictionary(copy => copy.Change.Place);
         List<UndoneKey> unpaired = [];
-        foreach (UndoneKey source in keys.Where(key => key is { Change.Kind: ChangeKind.Deleted, Before: not null }))
+
+        // A promotion takes its values from another folder, so they do not come from the keys that it deletes.
+        foreach (UndoneKey source in keys.Where(key => kind != RunKind.Promote && key is { Change.Kind: ChangeKind.Deleted, Before: not null }))
         {
             ChangePlace place = source.Change.Place;
             if (copyAt.TryGetValue(place with { Ordinal = place.Ordinal - 1 }, out UndoneKey? copy) && copy.Now == source.Before)
@@ -54,7 +56,8 @@ internal static class OnlyCopies
         }
 
         // It is unknown which copy came from a key that someone else has deleted, so all with its value stay.
-        IEnumerable<string> valuesWithoutSource = isMove ? free.Keys : lostValues.Distinct().Where(free.ContainsKey);
+        // In a move, each written key had a source, also if the user may not read that.
+        IEnumerable<string> valuesWithoutSource = kind is RunKind.Move or RunKind.Rename ? free.Keys : lostValues.Distinct().Where(free.ContainsKey);
         foreach (UndoneKey copy in valuesWithoutSource.SelectMany(value => free[value]))
         {
             sources[copy] = null;
@@ -67,6 +70,6 @@ internal static class OnlyCopies
     {
         PlannedChange.Unchanged => copy,
         PlannedChange.New => copy with { Needs = source.Key },
-        _ => copy with { Change = PlannedChange.OnlyCopy },
+        _ => copy with { Change = PlannedChange.OnlyCopy, Intended = copy.Change },
     };
 }

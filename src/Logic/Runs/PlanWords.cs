@@ -43,23 +43,9 @@ internal static class PlanWords
         PlannedChange.LockReleased => "left out: released lock",
         PlannedChange.ChangedSince => "left alone: changed since",
         PlannedChange.OnlyCopy => "kept: the only copy",
+        PlannedChange.Leased => "left alone: has a lease",
         PlannedChange.Forbidden => "not allowed",
         _ => change.ToString().ToLowerInvariant(),
-    };
-
-    /// <summary>The action of a key in the answers of the REST API.</summary>
-    public static string RestAction(PlannedChange change) => change switch
-    {
-        PlannedChange.New => "create",
-        PlannedChange.Changed or PlannedChange.Unchanged => "update",
-        PlannedChange.Deleted => "delete",
-        PlannedChange.Kept => "keep",
-        PlannedChange.ChangedSince => "changedSince",
-        PlannedChange.OnlyCopy => "onlyCopy",
-        PlannedChange.LeaseEnded => "leaseEnded",
-        PlannedChange.LockReleased => "lockReleased",
-        PlannedChange.Leased => "leased",
-        _ => "forbidden",
     };
 
     /// <summary>The colour of a row's tag.</summary>

@@ -12,73 +12,18 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 
-/// <param name="Names">The keys that may have a match, in key order.</param>
-/// <param name="Revision">0 if nothing was searched, because the scope has only single keys.</param>
-internal sealed record ReplaceSearch(ReplaceAction Action, IReadOnlyList<byte[]> Names, long Revision)
-{
-    /// <summary>The number of keys in the scope that the user may read.</summary>
-    public long SearchedKeys { get; init; }
-
-    /// <inheritdoc cref="FindProgress.IsPartial"/>
-    public bool IsPartial { get; init; }
-}
-
-/// <param name="Binary">The keys that are left alone because their values are not text.</param>
-internal sealed record ReplacePlan(BulkPlan Plan, IReadOnlyList<byte[]> Binary);
-
 /// <summary>Plans to replace a text in many values. Reads with the rights of the user, and writes nothing.</summary>
 /// <param name="keys">Reads values with their secrets.</param>
-internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService browser, KeyRules rules, Ledger ledger)
+internal sealed class ReplacePlanner(IKeyValueService keys, KeyRules rules, Ledger ledger)
 {
     private const int KeysPerRead = 32;
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>The first step. It may take long, so it runs as a search, and not with the grant of the plan.</summary>
-    /// <exception cref="EtcdException">The pattern is invalid or too slow, too many values match, or a folder is not readable.</exception>
-    public async Task<ReplaceSearch> FindAsync(ReplaceAction action, CallContext call)
-    {
-        KeyScope scope = RunIntents.ScopeOf(action.Scope);
-        List<byte[]> names = [.. scope.Parts.Where(part => !part.IsPrefix).Select(part => part.Name)];
-        long revision = 0;
-        long searchedKeys = names.Count;
-        bool isPartial = false;
-        foreach ((byte[] prefix, _) in scope.Parts.Where(part => part.IsPrefix))
-        {
-            FindQuery query = new(prefix, action.Find, FindQuery.MaxLimit)
-            {
-                IsPattern = action.IsPattern,
-                MatchesCase = action.MatchesCase,
-                MatchesWholeWords = action.WholeWords,
-                InNames = false,
-                InValues = true,
-                Revision = revision,
-                NeedsPermission = prefix.Length > 0,
-            };
-            long searchedBefore = searchedKeys;
-            await foreach (FindProgress progress in browser.FindAsync(query, call))
-            {
-                names.AddRange(progress.Hits.Select(hit => hit.Key));
-                revision = progress.Revision;
-                searchedKeys = searchedBefore + progress.SearchedKeys;
-                isPartial |= progress.IsPartial;
-            }
-
-            if (names.Count >= FindQuery.MaxLimit)
-            {
-                throw SearchPattern.Invalid($"{Units.Count(FindQuery.MaxLimit)} or more values have this text. Replace it folder by folder.");
-            }
-        }
-
-        names.RemoveAll(name => rules.IsMasked(name) || name.AsSpan().IndexOf(scope.Contains) < 0);
-        names.Sort(static (left, right) => left.AsSpan().SequenceCompareTo(right));
-        return new ReplaceSearch(action, names, revision) { SearchedKeys = searchedKeys, IsPartial = isPartial };
-    }
-
     /// <param name="mostBytes">Limits the size of all new values.</param>
     /// <exception cref="EtcdException">The replacement is invalid or too slow, the keys cannot be read, or the new values are too large.</exception>
-    public async Task<ReplacePlan> PlanAsync(ReplaceSearch search, int mostBytes, CallContext call)
+    public async Task<BulkPlan> PlanAsync(ReplaceSearch search, int mostBytes, CallContext call)
     {
         ReplaceAction wanted = search.Action;
         Grant.Expect(wanted.IsPattern ? WorkKind.PatternBytes : 0);
@@ -138,8 +83,12 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
         }
 
         RunAction action = search.Action.WholeWords ? new() { ReplaceWords = search.Action } : new() { Replace = search.Action };
-        BulkPlan plan = new(RunKind.Replace, reader.Revision, planned) { Action = action, HasHiddenKeys = search.IsPartial };
-        return new ReplacePlan(plan, binary);
+        return new BulkPlan(RunKind.Replace, reader.Revision, planned)
+        {
+            Action = action,
+            HasHiddenKeys = search.IsPartial,
+            Search = search.Extent with { Binary = binary },
+        };
     }
 
     /// <summary>Returns null for a value that stays as it is.</summary>
@@ -172,14 +121,15 @@ internal sealed class ReplacePlanner(IKeyValueService keys, IKeyBrowserService b
 
         ByteString value = UnsafeByteOperations.UnsafeWrap(BytesOf(after, key));
         (ByteString? shownBefore, ByteString? shownAfter) = HiddenPair.Of(key, kv.Value, value, isReplacement: true);
-        ValueFormat? breaks = SyntaxBreak.Of(before, after);
-        return new PlannedKey(key, rules.MayPut(key) ? PlannedChange.Changed : PlannedChange.Forbidden, kv.ModRevision, value.Length)
+        FormatBreak? broken = SyntaxBreak.Of(key, kv.Value.Memory, value.Memory);
+        return new PlannedKey(key, PlannedChange.Changed, kv.ModRevision, value.Length)
         {
             Value = value,
-            Breaks = breaks,
-            IsUnchecked = breaks is { } format && SyntaxBreak.IsUnchecked(after, format),
+            CurrentLease = kv.Lease,
+            Breaks = broken?.Format,
+            IsUnchecked = broken is { IsUnchecked: true },
             Words = words.Take(TextIfHidden(kv.Value, shownBefore!), TextIfHidden(value, shownAfter!), known),
-        };
+        }.ForbiddenUnless(rules.MayPut(key));
     }
 
     private static string? TextIfHidden(ByteString value, ByteString shown) =>

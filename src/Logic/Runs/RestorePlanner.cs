@@ -1,3 +1,5 @@
+using Google.Protobuf;
+using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Runs;
@@ -7,20 +9,25 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Logic.Runs;
 
 /// <summary>Plans to restore all keys below a prefix to an earlier revision. Reads with the rights of the user, and writes nothing.</summary>
-internal sealed class RestorePlanner(IKeyBrowserService browser, EarlierVersions versions, KeyRules rules)
+internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService browser, ILeaseService leases, KeyRules rules)
 {
-    public static readonly EtcdError Compacted = new(StatusCode.OutOfRange, "This revision has been compacted. Choose a later one, or a backup.");
-
     private const int PageSize = 1000;
 
     /// <exception cref="EtcdException">The revision is compacted, or the keys cannot be read.</exception>
-    public async Task<BulkPlan> PlanAsync(byte[] prefix, long revision, CallContext call)
+    public async Task<BulkPlan> PlanAsync(RunRequest.RestoreHistory request, CallContext call)
     {
+        (byte[] prefix, long revision, bool replacesAll) = request;
+        EarlierVersions versions = new(keys, leases);
         List<PlannedKey> plannedKeys = [];
         byte[]? cursor = null;
         long currentRevision = 0;
         try
         {
+            if (!replacesAll)
+            {
+                await RequireKeysAsync(prefix, revision, call);
+            }
+
             do
             {
                 RevisionDiffPage page = await browser.CompareAsync(new RevisionDiffQuery(prefix, revision, currentRevision, cursor, PageSize), call);
@@ -44,29 +51,42 @@ internal sealed class RestorePlanner(IKeyBrowserService browser, EarlierVersions
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
         {
-            throw new EtcdException(Compacted);
+            throw new EtcdException(RunService.CompactedRevision);
         }
     }
 
-    /// <summary>Leaves the keys alone that have a lease now, because their programs would not register again.</summary>
-    public static async Task<BulkPlan> SpareLeasedAsync(IKeyValueService keys, BulkPlan plan, CallContext call)
+    /// <summary>Restoring an empty state would delete the folder, and the likely cause is a wrong name or time.</summary>
+    private async Task RequireKeysAsync(byte[] prefix, long revision, CallContext call)
     {
-        List<KeyValue?> current = await new KeyReader(keys, plan.Revision).ReadAsync(
-            [.. plan.Keys.Select(key => key.Key)], static kv => new KeyValue { Lease = kv.Lease }, call);
-        return plan.With([.. plan.Keys.Zip(current, static (key, now) => now is { Lease: not 0 } ? key with { Change = PlannedChange.Leased } : key)]);
+        RangeRequest range = new()
+        {
+            Key = prefix.Length == 0 ? ByteString.CopyFrom(0) : ByteString.CopyFrom(prefix),
+            RangeEnd = ByteString.CopyFrom(KeyRange.EndOfPrefix(prefix)),
+            Revision = revision,
+            CountOnly = true,
+        };
+        if ((await keys.RangeAsync(range, call)).Count == 0)
+        {
+            string place = prefix.Length == 0 ? "The store" : $"'{KeyText.Format(prefix)}'";
+            throw new EtcdException(new EtcdError(StatusCode.NotFound, "The folder had no keys at that revision.")
+            {
+                Detail = $"{place} had no keys at revision {revision}, so nothing was restored. Check the name and the time. "
+                    + RunService.ReplaceAllAdvice,
+            });
+        }
     }
 
     /// <summary>Plans to reverse the change that a key had since the restored revision.</summary>
-    private PlannedKey Plan(KeyChange change) => new(
-        change.Key,
-        change.Kind switch
+    private PlannedKey Plan(KeyChange change)
+    {
+        PlannedChange reversal = change.Kind switch
         {
-            // A masked key is not deleted either: it may be the only copy of a value whose earlier key cannot be written.
-            _ when !rules.MayPut(change.Key) => PlannedChange.Forbidden,
             KeyChangeKind.Added => PlannedChange.Deleted,
             KeyChangeKind.Removed => PlannedChange.New,
             _ => PlannedChange.Changed,
-        },
-        change.ToRevision,
-        0);
+        };
+
+        // A masked key is not deleted either: it may be the only copy of a value whose earlier key cannot be written.
+        return new PlannedKey(change.Key, reversal, change.ToRevision, 0).ForbiddenUnless(rules.MayPut(change.Key));
+    }
 }

@@ -1,19 +1,47 @@
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Work;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Protos.Runs;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using static WebEtcd.Logic.Runs.RunRequest;
 
 namespace WebEtcd.Logic.Runs;
 
-/// <summary>Makes the dry run of a recorded action. Reads with the rights of the user, and writes nothing.</summary>
-/// <param name="keys">Reads values with their secrets.</param>
-internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService browser, IChangeLogService changes, ILeaseService leases, KeyRules rules, Ledger ledger)
+/// <summary>Makes the plan of a request for <see cref="RunService"/>. Reads with the rights of the user, and writes nothing.</summary>
+internal sealed class RunPlanner(PlanSources sources, ILeaseService leases, KeyRules rules, FileConversions conversions)
 {
-    /// <summary>Plans the rest of an unfinished run.</summary>
-    /// <exception cref="EtcdException">The run goes on, it needs its file, or its keys cannot be read.</exception>
-    public async Task<BulkPlan> FinishAsync(UnfinishedRun run, CallContext call)
+    private readonly IKeyValueService _keys = sources.Keys;
+
+    /// <summary>The search of a replacement, if it has run before the plan got its grant.</summary>
+    public ReplaceSearch? Search { get; init; }
+
+    /// <exception cref="EtcdException">The keys cannot be read, or the history that the request needs is compacted.</exception>
+    public async Task<BulkPlan> PlanAsync(RunRequest request, CallContext call)
+    {
+        BulkPlanner planner = new(_keys, rules);
+        UndoPlanner undoPlanner = new(_keys, leases, rules);
+        BulkPlan plan = request switch
+        {
+            Delete delete => await planner.DeleteAsync(delete.Scope, call),
+            Copy copy => await planner.CopyAsync(copy.Scope, copy.Target, copy.Options, call),
+            Promote promote => await new BulkPlanner(_keys, promote.IsComparison ? rules with { Rights = WriteRights.All } : rules)
+                .PromoteAsync(promote.Scope, promote.Target, call),
+            Import import => await planner.ImportAsync(import.File, import.Target, import.Overwrites, call),
+            CompareFile compare => await planner.CompareAsync(compare.File, compare.Target, call),
+            Prune prune => await planner.PruneAsync(prune.File, prune.Target, prune.ReplacesAll, call),
+            Replace replace => await PlanAsync(replace, call),
+            RestoreHistory past => await new RestorePlanner(_keys, sources.Browser, leases, rules).PlanAsync(past, call),
+            RestoreBackup backup => BackupRestorePlanner.Plan(backup.Prefix, backup.Comparison),
+            UndoRevision undo => await undoPlanner.PlanAsync(undo.Revision, sources.Changes, call),
+            UndoRun undo => undo.Changes is { } changes
+                ? await undoPlanner.PlanAsync(undo.Mark, changes, call)
+                : await undoPlanner.PlanAsync(undo.Mark, sources.Changes, call),
+            Finish finish => await FinishAsync(finish.Run, call),
+        };
+        return await RunRules.Of(request).ApplyToLeasesAsync(plan, _keys, rules, call);
+    }
+
+    private async Task<BulkPlan> FinishAsync(UnfinishedRun run, CallContext call)
     {
         string? obstacle = run.IsRunning ? "This bulk operation is still being written."
             : run.NeedsFile ? "The cluster has not kept the file of this bulk operation. Send the same file again to continue it."
@@ -25,11 +53,12 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
             throw new EtcdException(StatusCode.FailedPrecondition, obstacle);
         }
 
-        BulkPlan plan = await PlanAsync(run.Action!, call);
+        // The recorded action identifies the run, also if it has a field that a new plan leaves empty.
+        BulkPlan plan = await PlanAsync(RunRequest.Of(run.Action!), call) with { Action = run.Action };
         if (plan.Kind == RunKind.Replace && run.IsMarked)
         {
             // A replaced value can match again. It is done, and not a key that someone has changed since.
-            List<RecordedChange> written = await RunHistory.ListAsync(changes, run.Mark, run.Mark.Revision, call);
+            List<RecordedChange> written = await RunHistory.ListAsync(sources.Changes, run.Mark, run.Mark.Revision, call);
             HashSet<long> own = [.. written.Select(change => change.Place.Revision)];
             plan = plan.With([.. plan.Keys.Where(key => !own.Contains(key.ModRevision))]);
         }
@@ -37,34 +66,16 @@ internal sealed class RunPlanner(IKeyValueService keys, IKeyBrowserService brows
         return RunIntents.RestOf(run.Record.Intent, plan);
     }
 
-    /// <exception cref="EtcdException">The keys cannot be read, or the history that the action needs is compacted.</exception>
-    public Task<BulkPlan> PlanAsync(RunAction action, CallContext call)
+    private async Task<BulkPlan> PlanAsync(Replace replace, CallContext call)
     {
-        BulkPlanner planner = new(keys, rules);
-        UndoPlanner undoPlanner = new(keys, leases, rules);
-        return action switch
+        ReplacePlanner planner = new(_keys, rules, conversions.Ledger);
+        if (Search is { } search)
         {
-            { Delete: { } scope } => planner.DeleteAsync(RunIntents.ScopeOf(scope), call),
-            { Copy: { Promotes: true } copy } => planner.PromoteAsync(RunIntents.ScopeOf(copy.Scope), copy.Target.ToByteArray(), call),
-            { Copy: { } copy } => planner.CopyAsync(
-                RunIntents.ScopeOf(copy.Scope), copy.Target.ToByteArray(), new CopyOptions(copy.Removes, copy.Overwrites, copy.KeepsLeases), call),
-            { Restore: { } past } => new RestorePlanner(browser, new EarlierVersions(keys, leases), rules)
-                .PlanAsync(past.Prefix.ToByteArray(), past.Revision, call),
-            { UndoChange: { } change } => undoPlanner.PlanAsync(change.Prefix.ToByteArray(), change.Revision, changes, call),
-            { Replace: { } replace } => PlanReplacementAsync(replace, call),
-            { ReplaceWords: { } replace } => PlanReplacementAsync(replace, call),
-            _ when RunMark.TryParse(action.UndoRun) is { } mark => undoPlanner.PlanAsync(mark, changes, call),
-            _ => throw new EtcdException(StatusCode.FailedPrecondition,
-                "This member does not know this kind of bulk operation. Finish it on a newer member."),
-        };
-    }
+            return await planner.PlanAsync(search, conversions.MostBytes, call);
+        }
 
-    private async Task<BulkPlan> PlanReplacementAsync(ReplaceAction action, CallContext call)
-    {
-        ReplacePlanner planner = new(keys, browser, rules, ledger);
-
-        // The plan had the limits of a file when it began, and must not be refused now.
+        // The plan of a finish had the limits of a file when it began, and must not be refused now.
         Grant.Expect(KeyFile.LargestBytes);
-        return (await planner.PlanAsync(await planner.FindAsync(action, call), KeyFile.LargestBytes, call)).Plan;
+        return await planner.PlanAsync(await ReplaceSearch.RunAsync(replace.Action, sources, call), KeyFile.LargestBytes, call);
     }
 }

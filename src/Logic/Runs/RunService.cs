@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
@@ -10,17 +11,26 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Logic.Runs;
 
 /// <summary>
-/// The runs of this node, for pages and for the REST API. A run goes on when its page is closed or its client has left. Thread-safe.
+/// The one way from a request to a run, for pages and for the REST API: it admits, plans, marks, checks and starts.
+/// A run goes on when its page is closed or its client has left. Thread-safe.
 /// </summary>
 internal sealed class RunService(
     IKeyValueService keys,
+    IKeyBrowserService browser,
     ILeaseService leases,
     IAccessService access,
     IRunLog log,
     IChangeLogService history,
     TimeProvider time,
-    MemoryBudget budget)
+    MemoryBudget budget,
+    FileConversions conversions)
 {
+    /// <summary>Ends the refusal of a restore that would empty its folder.</summary>
+    public const string ReplaceAllAdvice = "To delete the keys that it has now, add 'replaceAll'.";
+
+    public static readonly EtcdError CompactedRevision = new(
+        StatusCode.OutOfRange, "This revision has been compacted. Choose a later one, or a backup.");
+
     // While it is planned, a key takes up to this much.
     private const int BytesPerKey = 1536;
 
@@ -41,21 +51,21 @@ internal sealed class RunService(
     /// <summary>The most keys of one plan.</summary>
     public int MostKeys => (int)Math.Clamp(budget.Largest(Ceilings.Plans) / BytesPerKey, KeyRules.LeastMostKeys, 100_000);
 
-    /// <inheritdoc cref="RunLimits.WrittenBytes"/>
-    public long MostWrittenBytes => log.Limits.WrittenBytes;
-
     /// <summary>Says in how many steps the plan would be written now, and why.</summary>
     public StepForecast Forecast(BulkPlan plan) => RunSteps.Forecast(plan, log.Limits);
 
-    /// <inheritdoc cref="RunSteps.FindFullFolder"/>
-    public string? FindFullFolder(BulkPlan plan) => RunSteps.FindFullFolder(plan, log.Limits);
+    /// <summary>Makes a plan that the user sees before it runs.</summary>
+    /// <param name="sources">Null for services that mask nothing.</param>
+    /// <exception cref="EtcdException">The request is impossible, or its keys cannot be read.</exception>
+    public Task<BulkPlan> PlanAsync(RunRequest request, PlanSources? sources, CallContext call) =>
+        PlanAsync(request, sources, new RunConditions(IsDryRun: true), Task.FromResult, call);
 
-    /// <summary>The rules for a caller of the REST API, which masks nothing.</summary>
-    public async Task<KeyRules> RulesAsync(CallContext call) => new(await WriteRights.OfAsync(access, call), static _ => false)
-    {
-        MostKeys = MostKeys,
-        MostWrittenBytes = MostWrittenBytes,
-    };
+    /// <summary>Makes a plan for a caller who cannot look at it before it runs.</summary>
+    /// <param name="review">Runs with the grant of the plan, and may be repeated like it.</param>
+    /// <exception cref="EtcdException">The request is impossible, or its keys cannot be read.</exception>
+    /// <exception cref="RunRefusedException">The plan fails a condition.</exception>
+    public Task<T> PlanAsync<T>(RunRequest request, RunConditions conditions, Func<BulkPlan, Task<T>> review, CallContext call) =>
+        PlanAsync(request, sources: null, conditions, review, call);
 
     /// <summary>Lists the runs of the caller that have begun and not ended; for root, those of all users.</summary>
     public async Task<IReadOnlyList<UnfinishedRun>> ListAsync(CallContext call) => Describe(await log.ListAsync(call));
@@ -71,7 +81,12 @@ internal sealed class RunService(
     public async Task<BulkRunner> StartAsync(BulkPlan plan, CallContext call)
     {
         call.CheckNote();
-        plan.CheckSizes(MostWrittenBytes);
+        plan.CheckSizes(log.Limits.WrittenBytes);
+        if (RunSteps.FindFullFolder(plan, log.Limits) is { } full)
+        {
+            throw new EtcdException(LimitErrors.FolderIsFull with { Detail = $"Nothing was written. {full}" });
+        }
+
         RunList list = await log.ListAsync(call);
         string? undone = plan.Action?.UndoRun;
         UnfinishedRun[] ended =
@@ -181,11 +196,40 @@ internal sealed class RunService(
         }
     }
 
+    private async Task<T> PlanAsync<T>(
+        RunRequest request, PlanSources? sources, RunConditions conditions, Func<BulkPlan, Task<T>> review, CallContext call)
+    {
+        sources ??= new PlanSources(keys, browser, history, []);
+        ReplaceSearch? search = request is RunRequest.Replace replace ? await ReplaceSearch.RunAsync(replace.Action, sources, call) : null;
+        var rules = RunRules.Of(request);
+
+        // A plan takes as much memory as a file.
+        return await conversions.RunAsync(
+            async () =>
+            {
+                KeyRules rights = new(await WriteRights.OfAsync(access, call), sources.IsMasked)
+                {
+                    MostKeys = MostKeys,
+                    MostWrittenBytes = log.Limits.WrittenBytes,
+                };
+                BulkPlan plan = await new RunPlanner(sources, leases, rights, conversions) { Search = search }.PlanAsync(request, call);
+
+                // Marks take further reads, and outside a dry run only a refusal needs them.
+                if (conditions.IsDryRun || rules.RefusesInvalid)
+                {
+                    plan = await new SyntaxMarks(sources.Keys, conversions.Ledger) { MarksNewKeys = conditions.IsDryRun }.AddToAsync(plan, call);
+                }
+
+                return await review(await conditions.CheckAsync(plan, rules, sources.Changes, call));
+            },
+            call);
+    }
+
     /// <summary>Lets the service refuse the write, so that the audit log has it. The comparison is never true, so nothing can be written.</summary>
     private async Task RefuseAsync(BulkPlan plan, PlannedKey forbidden, CallContext call)
     {
-        KeyRules rules = await RulesAsync(call);
-        var key = ByteString.CopyFrom(forbidden.Source is { } source && rules.MayPut(forbidden.Key) ? source : forbidden.Key);
+        WriteRights rights = await WriteRights.OfAsync(access, call);
+        var key = ByteString.CopyFrom(forbidden.Source is { } source && rights.Allows(forbidden.Key) ? source : forbidden.Key);
         TxnRequest txn = new()
         {
             Compare = { ConditionalWrites.CompareRevision(key, -1) },

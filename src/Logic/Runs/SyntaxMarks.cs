@@ -1,4 +1,3 @@
-using System.Text;
 using Google.Protobuf;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Work;
@@ -9,7 +8,7 @@ using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Logic.Runs;
 
-/// <summary>Marks the keys of a plan whose new values are not valid JSON, YAML, TOML or XML, although their readers expect that.</summary>
+/// <summary>Marks the keys of a plan whose new values are not valid in the format that their readers expect.</summary>
 /// <param name="keys">Reads values with their secrets, and keeps none.</param>
 internal sealed class SyntaxMarks(IKeyValueService keys, Ledger ledger)
 {
@@ -45,8 +44,9 @@ internal sealed class SyntaxMarks(IKeyValueService keys, Ledger ledger)
 
     // A caller who may only read sees the marks of a file too, as in the plan of a pull request.
     private bool IsChecked(PlannedKey key) => key.ModRevision == 0
-        ? MarksNewKeys && key.Value is not null && FormatOfName(key.Key) is not null
-        : key.Change == PlannedChange.Changed || key is { Change: PlannedChange.Forbidden, Value: not null };
+        ? MarksNewKeys && key.Value is not null && SyntaxBreak.FormatOfName(key.Key) is not (null or ValueFormat.Text)
+        : key is { Change: PlannedChange.Changed } or { Change: PlannedChange.Forbidden, Value: not null }
+            or { Intended: PlannedChange.Changed, Source: null };
 
     private async Task<PlannedKey[]> MarkAsync(PlannedKey[] chunk, KeyReader current, KeyReader sources, CallContext call)
     {
@@ -71,41 +71,14 @@ internal sealed class SyntaxMarks(IKeyValueService keys, Ledger ledger)
 
     private static PlannedKey Mark(PlannedKey key, ByteString? before, ByteString? after)
     {
-        string text = after?.ToStringUtf8() ?? "";
-        ValueFormat? named = FormatOfName(key.Key);
+        after ??= ByteString.Empty;
         if (before is null)
         {
-            return named is { } expected && ProblemOf(text, expected) is { IsUnchecked: false } ? key with { LooksInvalid = named } : key;
+            return SyntaxBreak.OfNewKey(key.Key, after.Span) is { } named ? key with { LooksInvalid = named } : key;
         }
 
-        // The name knows more than the content: JSON is YAML too, and one line of YAML looks like any text.
-        string old = before.ToStringUtf8();
-        ValueFormat? format = named is { } byName && ProblemOf(old, byName) is null ? byName : FormatOfContent(key.Key, before);
-        return format is { } known && SyntaxBreak.Of(old, text, known) is not null
-            ? key with { Breaks = known, IsUnchecked = SyntaxBreak.IsUnchecked(text, known) }
+        return SyntaxBreak.Of(key.Key, before.Memory, after.Memory) is { } broken
+            ? key with { Breaks = broken.Format, IsUnchecked = broken.IsUnchecked }
             : key;
     }
-
-    private static TextProblem? ProblemOf(string text, ValueFormat format) => DraftCheck.Of(text.TrimStart('\uFEFF'), format, isLenient: true);
-
-    private static ValueFormat? FormatOfName(byte[] key) => ExtensionOf(key) switch
-    {
-        ".JSON" => ValueFormat.Json,
-        ".YAML" or ".YML" => ValueFormat.Yaml,
-        ".TOML" => ValueFormat.Toml,
-        ".XML" => ValueFormat.Xml,
-        _ => null,
-    };
-
-    private static ValueFormat? FormatOfContent(byte[] key, ByteString value) => ValueText.Suggest(value.Memory) switch
-    {
-        // Such a file is valid TOML by chance, while all its values are numbers or have quotes.
-        ValueFormat.Toml when ExtensionOf(key) is ".PROPERTIES" or ".ENV" or ".INI" => null,
-        ValueFormat.Kubernetes => ValueFormat.Json,
-        (ValueFormat.Json or ValueFormat.Yaml or ValueFormat.Toml or ValueFormat.Xml) and var format => format,
-        _ => null,
-    };
-
-    private static string ExtensionOf(ReadOnlySpan<byte> key) =>
-        key.LastIndexOf((byte)'.') is >= 0 and int dot ? Encoding.Latin1.GetString(key[dot..]).ToUpperInvariant() : "";
 }

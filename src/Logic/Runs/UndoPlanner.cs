@@ -41,10 +41,11 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
 
         // A copy whose source was deleted afterwards has become a move. Copies keep the last part of their names.
         List<RecordedChange> deletions = [];
-        if (run.Kind == RunKind.Copy)
+        if (run.Kind is RunKind.Copy or RunKind.Promote)
         {
-            HashSet<string> names = [.. changes.Select(LastPartOf)];
-            (deletions, _) = await ListAsync(since with { Kind = ChangeKind.Deleted }, log, call, deletion => names.Contains(LastPartOf(deletion)));
+            HashSet<string> names = [.. changes.Where(change => change.Kind != ChangeKind.Deleted).Select(LastPartOf)];
+            (deletions, _) = await ListAsync(
+                since with { Kind = ChangeKind.Deleted }, log, call, other => names.Contains(LastPartOf(other)) && RunMark.Of(other.Origin) != run);
         }
 
         return await PlanAsync(run.Revision, run.Kind, changes, deletions, call) with
@@ -61,27 +62,22 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
     public async Task<BulkPlan> PlanAsync(RunMark run, IEnumerable<RecordedChange> changes, CallContext call) =>
         await PlanAsync(run.Revision, run.Kind, changes, [], call) with { Action = new RunAction { UndoRun = run.ToString() } };
 
-    /// <summary>Plans to take back what one transaction did to the keys with a prefix.</summary>
+    /// <summary>Plans to take back what one transaction did, in all folders.</summary>
     /// <exception cref="EtcdException">The keys cannot be read, or the values before the transaction are compacted.</exception>
-    public async Task<BulkPlan> PlanAsync(byte[] prefix, long revision, IChangeLogService log, CallContext call)
+    public async Task<BulkPlan> PlanAsync(long revision, IChangeLogService log, CallContext call)
     {
-        ChangesQuery query = new(default, PageSize) { FromRevision = revision, ToRevision = revision };
-        (List<RecordedChange> changes, _) = await ListAsync(query with { Prefix = prefix }, log, call);
-
-        // The transaction may have moved a value here from outside the prefix, where the undo does not reach.
-        (List<RecordedChange> deletions, bool hasHidden) =
-            await ListAsync(query with { Kind = ChangeKind.Deleted, DetectsHiddenChanges = true }, log, call);
-        deletions.RemoveAll(deletion => deletion.Key.Span.StartsWith(prefix));
-        return await PlanAsync(Math.Max(1, revision - 1), kind: null, changes, deletions, call) with
+        ChangesQuery query = new(default, PageSize) { FromRevision = revision, ToRevision = revision, DetectsHiddenChanges = true };
+        (List<RecordedChange> changes, bool hasHidden) = await ListAsync(query, log, call);
+        return await PlanAsync(Math.Max(1, revision - 1), kind: null, changes, [], call) with
         {
             Kind = RunKind.Restore,
             HasHiddenKeys = hasHidden,
             UndoneChange = changes.FirstOrDefault()?.Origin,
-            Action = new RunAction { UndoChange = RunIntents.At(prefix, revision) },
+            Action = new RunAction { UndoChange = RunIntents.At([], revision) },
         };
     }
 
-    private static KeyState StateOf(KeyValue kv) => new(kv.ModRevision, Convert.ToBase64String(SHA256.HashData(kv.Value.Span)));
+    private static KeyState StateOf(KeyValue kv) => new(kv.ModRevision, Convert.ToBase64String(SHA256.HashData(kv.Value.Span)), kv.Lease);
 
     private static string LastPartOf(RecordedChange change) => KeyText.Format(change.Key.Span[(change.Key.Span.LastIndexOf((byte)'/') + 1)..]);
 
@@ -130,22 +126,28 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
             List<KeyState?> current = await reader.ReadAsync(names, StateOf, call);
             List<KeyState?> earlier = await past.ReadAsync(names, StateOf, call);
             IReadOnlyList<PlannedKey> planned = await new EarlierVersions(keys, leases).AddToAsync(
-                [.. ordered.Select((change, i) => new PlannedKey(names[i], ChangeOf(change, names[i], earlier[i], current[i]), current[i]?.ModRevision ?? 0, 0))],
-                revision,
-                call);
+                [.. ordered.Select((change, i) => Plan(change, names[i], earlier[i], current[i]))], revision, call);
 
             byte[][] deleted = [.. deletions.Select(deletion => deletion.Key.ToArray())];
             IEnumerable<string> lostValues = (await past.ReadAsync(deleted, StateOf, call)).Zip(await reader.ReadAsync(deleted, StateOf, call))
                 .Where(key => key.First is not null && key.First.Digest != key.Second?.Digest)
                 .Select(key => key.First!.Digest);
             UndoneKey[] undone = [.. planned.Select((key, i) => new UndoneKey(key, ordered[i], earlier[i]?.Digest, current[i]?.Digest))];
-            PlannedKey[] safeKeys = OnlyCopies.Protect(undone, lostValues, isMove: kind is RunKind.Move or RunKind.Rename);
+            PlannedKey[] safeKeys = OnlyCopies.Protect(undone, lostValues, kind);
             return new BulkPlan(RunKind.Undo, reader.Revision, safeKeys) { RestoredRevision = revision };
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
         {
             throw new EtcdException(Compacted);
         }
+    }
+
+    private PlannedKey Plan(RecordedChange change, byte[] name, KeyState? earlier, KeyState? current)
+    {
+        PlannedKey key = new(name, ChangeOf(change, name, earlier, current), current?.ModRevision ?? 0, 0) { CurrentLease = current?.Lease ?? 0 };
+
+        // A masked key is not deleted either, because the page cannot tell whether its value is the only copy.
+        return key.ForbiddenUnless(key.Change is PlannedChange.Unchanged or PlannedChange.ChangedSince || rules.MayPut(name));
     }
 
     private PlannedChange ChangeOf(RecordedChange change, byte[] key, KeyState? earlier, KeyState? current)
@@ -162,14 +164,11 @@ internal sealed class UndoPlanner(IKeyValueService keys, ILeaseService leases, K
         return (before, current) switch
         {
             (null, null) => PlannedChange.Unchanged,
-
-            // The page cannot tell whether a masked value is the only copy.
-            (null, _) => rules.MayPut(key) ? PlannedChange.Deleted : PlannedChange.Forbidden,
-            _ when !rules.MayPut(key) => PlannedChange.Forbidden,
+            (null, _) => PlannedChange.Deleted,
             (_, null) => PlannedChange.New,
             _ => PlannedChange.Changed,
         };
     }
 
-    private sealed record KeyState(long ModRevision, string Digest);
+    private sealed record KeyState(long ModRevision, string Digest, long Lease);
 }

@@ -39,6 +39,12 @@ public sealed record BackupQuery(string Name, ReadOnlyMemory<byte> Prefix)
     /// <summary>The values of keys with these prefixes are neither compared nor returned.</summary>
     public IReadOnlyList<byte[]> HiddenValues { get; init; } = [];
 
+    /// <summary>The backup may have no key below the prefix, so that a restore empties the folder.</summary>
+    public bool AllowsNoKeys { get; init; }
+
+    /// <summary>Tells a caller who can set <see cref="AllowsNoKeys"/> how to do that.</summary>
+    public string NoKeysAdvice { get; init; } = "";
+
     /// <summary>Leaves out the secret.</summary>
     public override string ToString() => Name;
 }

@@ -78,7 +78,7 @@ public static class LimitErrors
     public static readonly EtcdError TooMany = new(
         StatusCode.FailedPrecondition, $"etcdserver: a cluster can have at most {FolderLimit.MaxCount} limits");
 
-    private static readonly EtcdError FolderIsFull = new(StatusCode.ResourceExhausted, "etcdserver: folder limit exceeded");
+    public static readonly EtcdError FolderIsFull = new(StatusCode.ResourceExhausted, "etcdserver: folder limit exceeded");
 
     /// <summary>Whether a write was refused for the bytes of its folder.</summary>
     public static bool IsFull(EtcdError error) => error?.Message == FolderIsFull.Message;

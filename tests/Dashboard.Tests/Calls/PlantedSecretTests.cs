@@ -120,9 +120,10 @@ public sealed class PlantedSecretTests : IAsyncDisposable
     public void A_restore_writes_the_secrets()
     {
         _context.Leases.SecondsLeft[7] = 60;
+        _context.Store.Delete("/app/7");
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?asof=6");
-        Click(page, "Restore 5 keys");
-        page.WaitForAssertion(() => Assert.Contains("5 keys restored.", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
+        Click(page, "Restore 4 keys");
+        page.WaitForAssertion(() => Assert.Contains("4 keys restored.", page.Markup, StringComparison.Ordinal), DashboardContext.Patience);
         Assert.All(_context.Store.All(), kv => Assert.Contains(Planted + "1", kv.Value.ToStringUtf8(), StringComparison.Ordinal));
     }
 
@@ -150,9 +151,8 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
             [
-                "BulkComponent", "CompareForm", "DifferenceTable", "ExportForm", "FinishForm", "ImportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel",
-                "LiveComponent", "NewKey", "PageServices", "PastKey", "PlanRun", "ReplaceForm", "RestoreForm", "UndoNote", "UnsavedRows",
-                "ValueEndpoint",
+                "DifferenceTable", "ExportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey", "PageRuns", "PageServices",
+                "PastKey", "UndoNote", "UnsavedRows", "ValueEndpoint",
             ],
             callers.Distinct().Order(StringComparer.Ordinal));
     }

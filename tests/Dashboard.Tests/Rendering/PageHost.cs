@@ -33,6 +33,7 @@ internal sealed class PageHost : IAsyncDisposable
         builder.Services.AddSingleton<INodeLogService>(Logs);
         builder.Services.AddSingleton<IClusterLogService>(Logs);
         builder.Services.AddSingleton<IKeyValueService>(new FakeKeyValueService(new FakeStore()));
+        builder.Services.AddSingleton<IKeyBrowserService>(new FakeKeyBrowserService(Store));
         builder.Services.AddSingleton<ILeaseService>(new FakeLeaseService());
         builder.Services.AddSingleton<IAccessService>(Access);
         builder.Services.AddSingleton<IChangeLogService>(new FakeChangeLogService(Store));

@@ -63,7 +63,7 @@ internal static class ValueTargets
         Interpret(() => HiddenPair.Of(Key, before, after, isReplacement: newer.Length % 2 == 1));
         Interpret(() => Repeat.Of([newer, older]));
         (string old, string now) = (before.ToStringUtf8(), after.ToStringUtf8());
-        Interpret(() => SyntaxBreak.Of(old, now));
+        Interpret(() => SyntaxBreak.Of(Key, older, newer));
         Interpret(() => LineMerge.Of(old, now, "a\n" + old));
     }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Logic.Tests.Formatting;
@@ -34,7 +35,50 @@ public sealed class SyntaxBreakTests
     [InlineData("A=1\nB=2\nC=text\n", "A=1\nB=2\nC=other text\n", null)]
     [InlineData("plain text", "a: 1\nb:\n  c: 2\n d: 3\n", null)]
     public void Only_a_valid_value_can_break(string before, string after, string? format) =>
-        Assert.Equal(format, SyntaxBreak.Of(before, after)?.ToString());
+        Assert.Equal(format, SyntaxBreak.Of("key"u8, Encoding.UTF8.GetBytes(before), Encoding.UTF8.GetBytes(after))?.Format.ToString());
+
+    [Theory]
+    [InlineData("db.yaml", "host: alpha", "host: [alpha", "Yaml")]
+    [InlineData("DB.YML", "host: alpha", "host: [alpha", "Yaml")]
+    [InlineData("db.yaml", "[1]", "[1, a]", null)]
+    [InlineData("rate.json", "25", "25 per second", "Json")]
+    [InlineData("a.json", "a: 1\nb: 2\n", "a: [\nb: 2\n", null)]
+    [InlineData("a.toml", "[1, 2]", "[1, 2", "Json")]
+    [InlineData("README.md", "- one\n- two\n", "- one\n- two\n\nSee the wiki.\n", null)]
+    [InlineData("index.html", "<p>Closed</p>", "<p>Closed<br></p>", null)]
+    [InlineData("app.properties", "a=1\nb=2\n", "a=http\nb=2\n", null)]
+    [InlineData("config.prod", "a=1\nb=2\n", "a=http\nb=2\n", "Toml")]
+    [InlineData("site.md/config", "a=1\nb=2\n", "a=http\nb=2\n", "Toml")]
+    [InlineData("notes.txt", "[1]", "[1", "Json")]
+    [InlineData("ca.txt", Pem, "-----BEGIN CERTIFICATE-----\n", "Pem")]
+    public void The_name_decides_before_the_content(string key, string before, string after, string? format) => Assert.Equal(
+        format, SyntaxBreak.Of(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(before), Encoding.UTF8.GetBytes(after))?.Format.ToString());
+
+    [Theory]
+    [InlineData("a.json", "[\"Köln\"]", "iso-8859-1", true)]
+    [InlineData("a.yaml", "city: Köln", "iso-8859-1", true)]
+    [InlineData("a.yaml", "<?xml version='1.0' encoding='ISO-8859-1'?><a>Köln</a>", "iso-8859-1", true)]
+    [InlineData("a.xml", "<a encoding='x'>Köln</a>", "iso-8859-1", true)]
+    [InlineData("a.xml", "<?xml version='1.0'?><a encoding='x'>Köln</a>", "iso-8859-1", true)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='UTF-8'?><a>Köln</a>", "iso-8859-1", true)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='ISO-8859-1'?><Köln/>", "iso-8859-1", false)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='UTF-16'?><Köln/>", "utf-16", false)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='UTF-16'?><Köln/>", "utf-16BE", false)]
+    [InlineData("a.txt", "Köln", "iso-8859-1", false)]
+    public void Another_encoding_breaks_a_value_in_UTF8_unless_XML_declares_it(string name, string text, string encodingName, bool breaks)
+    {
+        var encoding = Encoding.GetEncoding(encodingName);
+        byte[] key = Encoding.UTF8.GetBytes(name);
+        byte[] other = [.. encoding.Preamble, .. encoding.GetBytes(text)];
+
+        Assert.Equal(breaks, SyntaxBreak.Of(key, Encoding.UTF8.GetBytes(text), other) is not null);
+        Assert.Equal(breaks, SyntaxBreak.OfNewKey(key, other) is not null);
+        Assert.Null(SyntaxBreak.Of(key, other, other));
+    }
+
+    [Fact]
+    public void An_invalid_value_does_not_break_in_another_encoding() =>
+        Assert.Null(SyntaxBreak.Of("a"u8, "[Köln]"u8.ToArray(), Encoding.Latin1.GetBytes("[Köln]")));
 
     [Theory]
     [InlineData("[")]

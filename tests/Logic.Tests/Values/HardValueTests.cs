@@ -62,7 +62,7 @@ public sealed class HardValueTests : IDisposable
 
         Assert.NotEmpty(Bounded(() => ValueChanges.Of(before, after))!.Lines);
         Assert.Equal(2, Bounded(() => Repeat.Of([after.Memory, before.Memory])).Versions);
-        Assert.Null(Bounded(() => SyntaxBreak.Of(before.ToStringUtf8(), after.ToStringUtf8())));
+        Assert.Null(Bounded(() => SyntaxBreak.Of("a"u8, before.Memory, after.Memory)));
         (ByteString? shownBefore, ByteString? shownAfter) = Bounded(() => HiddenPair.Of(Key, before, after, isReplacement: false));
         AssertNoSecret(shownBefore!.ToStringUtf8() + shownAfter!.ToStringUtf8());
         AssertNoSecret(Encoding.UTF8.GetString(Bounded(() => SearchExcerpts.SourceOf(Key, after.Span, hidesSecrets: true)) ?? after.Span));

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Formatting.Kubernetes;
@@ -173,14 +174,15 @@ public sealed class InterpretationTests : IDisposable
     {
         using IDisposable strict = ValueHosts.WithoutFallback();
         Assert.Equal(2, DraftCheck.Of("a = 1\ndir = \"C:\\", ValueFormat.Toml)!.Line);
-        Assert.Equal(ValueFormat.Toml, SyntaxBreak.Of("a = 1\ndir = \"C:\"", "a = 1\ndir = \"C:\\"));
+        Assert.Equal(ValueFormat.Toml, BreakOf("a = 1\ndir = \"C:\"", "a = 1\ndir = \"C:\\")?.Format);
     }
 
     [Fact]
     public void A_check_that_throws_breaks_the_syntax()
     {
         Assert.Equal("The syntax could not be checked.", DraftCheck.Of(null!, ValueFormat.Json)!.Message);
-        Assert.Equal(ValueFormat.Json, SyntaxBreak.Of("{}", null!));
+        using ThrowingBytes unreadable = new();
+        Assert.Equal(ValueFormat.Json, SyntaxBreak.Of("key"u8, "{}"u8.ToArray(), unreadable.Memory)?.Format);
     }
 
     [Theory]
@@ -191,9 +193,8 @@ public sealed class InterpretationTests : IDisposable
         string TextOf(int length) => start + new string('x', length - start.Length - end.Length) + end;
         Assert.Null(DraftCheck.Of(TextOf(limit), format));
         Assert.Equal(TextProblem.TooLong, DraftCheck.Of(TextOf(limit + 1), format));
-        Assert.Equal(format, SyntaxBreak.Of(TextOf(100), TextOf(limit + 1)));
-        Assert.True(SyntaxBreak.IsUnchecked(TextOf(limit + 1), format));
-        Assert.False(SyntaxBreak.IsUnchecked(start, format));
+        Assert.Equal(new FormatBreak(format, IsUnchecked: true), BreakOf(TextOf(100), TextOf(limit + 1)));
+        Assert.Equal(new FormatBreak(format, IsUnchecked: false), BreakOf(TextOf(100), start));
     }
 
     [Fact]
@@ -233,4 +234,22 @@ public sealed class InterpretationTests : IDisposable
             return null;
         },
         reason => reason);
+
+    private static FormatBreak? BreakOf(string before, string after) =>
+        SyntaxBreak.Of("key"u8, Encoding.UTF8.GetBytes(before), Encoding.UTF8.GetBytes(after));
+
+    private sealed class ThrowingBytes : MemoryManager<byte>
+    {
+        public override Memory<byte> Memory => CreateMemory(1);
+
+        public override Span<byte> GetSpan() => throw new InvalidOperationException();
+
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
+
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
+        {
+        }
+    }
 }

@@ -85,20 +85,15 @@ public sealed class LedgerTests : IDisposable
     }
 
     [Fact]
-    public async Task A_comparison_that_waits_hides_its_values_only_once()
+    public async Task A_comparison_that_waits_still_hides_its_secrets()
     {
-        int runs = 0;
-        ValueHistory history = new(null!, _ledger, (_, before, _) =>
-        {
-            runs++;
-            return (before, ByteString.CopyFromUtf8("hidden"));
-        });
+        DiffAllowance diffs = new(_ledger, showsSecrets: false);
         var large = ByteString.CopyFromUtf8(new string('a', 1_400_000));
-        Task<ValueDiff> waiting = history.CompareAsync("a"u8.ToArray(), large, ByteString.CopyFromUtf8("secret"), CallContext.None);
+        var secret = ByteString.CopyFromUtf8("password=hunter2");
+        Task<string[]> waiting = diffs.CompareAsync(["a"u8.ToArray()], large, secret, isReplacement: false, CallContext.None);
         Assert.False(waiting.IsCompleted);
         Release();
-        Assert.Equal("hidden", Assert.Single((await waiting.Soon()).Lines, line => line.Kind == DiffKind.Added).Text);
-        Assert.Equal(1, runs);
+        Assert.DoesNotContain("hunter2", Assert.Single(await waiting.Soon(), line => line.StartsWith('+')), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,10 +21,10 @@ public sealed class LargeReplacementTests
             await node.Keys.PutAsync(put, CallContext.None);
         }
 
-        ReplacePlanner planner = new(
-            node.Keys, node.Get<IKeyBrowserService>(), new KeyRules(WriteRights.All, static _ => false), node.Get<Ledger>());
+        ReplacePlanner planner = new(node.Keys, new KeyRules(WriteRights.All, static _ => false), node.Get<Ledger>());
         ReplaceAction action = new() { Scope = RunIntents.Of(KeyScope.Of("app/"u8.ToArray())), Find = "x", Replacement = "y" };
-        ReplaceSearch search = await planner.FindAsync(action, CallContext.None);
+        PlanSources sources = new(node.Keys, node.Get<IKeyBrowserService>(), node.Get<IChangeLogService>(), []);
+        ReplaceSearch search = await ReplaceSearch.RunAsync(action, sources, CallContext.None);
 
         EtcdException refusal = await Assert.ThrowsAsync<EtcdException>(() => planner.PlanAsync(search, mostBytes: 3 << 20, CallContext.None));
         Assert.Contains("The new values take more than", refusal.Error.Detail ?? refusal.Message, StringComparison.Ordinal);

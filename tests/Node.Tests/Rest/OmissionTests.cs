@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 using WebEtcd.Cli;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.Tests.Runs;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -195,11 +196,9 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
     }
 
     [Theory]
-    [InlineData("/shop/eu/other", "/shop/", false)]
-    [InlineData("/shop/eu/other", "/shop/eu/one", false)]
-    [InlineData("/other", "/shop/eu/", true)]
-    [InlineData("/other", "", true)]
-    public async Task The_undo_of_a_transaction_is_partial_only_with_a_hidden_key(string second, string prefix, bool isPartial)
+    [InlineData("/shop/eu/other", false)]
+    [InlineData("/other", true)]
+    public async Task The_undo_of_a_transaction_is_partial_only_with_a_hidden_key(string second, bool isPartial)
     {
         await using AuthNode node = await AuthNode.StartAsync();
         await node.AddUserAsync("shop", "rpw");
@@ -207,9 +206,8 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
         IEnumerable<PutRequest> puts = ((string[])["/shop/eu/one", second]).Select(static key => new PutRequest { Key = AuthNode.Bytes(key) });
         await node.Keys.TxnAsync(new TxnRequest { Success = { puts.Select(static put => new RequestOp { RequestPut = put }) } }, CallContext.None);
         await node.EnableAsync();
-        var planner = new UndoPlanner(node.Keys, node.Leases, new KeyRules(WriteRights.All, static _ => false));
 
-        BulkPlan plan = await planner.PlanAsync(Encoding.UTF8.GetBytes(prefix), 2, node.Get<IChangeLogService>(), await node.LoginAsync("shop", "rpw"));
+        BulkPlan plan = await new RunBench(node, await node.LoginAsync("shop", "rpw")).PlanAsync(new RunRequest.UndoRevision(2));
 
         Assert.Equal(isPartial, plan.HasHiddenKeys);
     }

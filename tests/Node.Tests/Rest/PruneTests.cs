@@ -42,7 +42,7 @@ public sealed class PruneTests(SyncHost host) : IClassFixture<SyncHost>
     [InlineData(Prune, "{}", "400 bad_file", "no keys")]
     [InlineData(Prune, """{"/staging":{"a":"2"}}""", "400 not_possible", "create /app/staging/a and delete /app/a. ")]
     [InlineData(Prune + "&dryRun", """{"/staging":{"a":"2"}}""", "400 not_possible", "add 'from=/staging/'")]
-    [InlineData(Prune, """{"c":"2"}""", "400 not_possible", "'from=FOLDER'. Only if /app/c is really meant, import the file once without prune")]
+    [InlineData(Prune, """{"c":"2"}""", "400 not_possible", "'from=FOLDER'. If all keys are really to be replaced, add 'replaceAll'.")]
     public async Task A_doubtful_prune_is_refused(string call, string file, string error, string cause)
     {
         await host.ResetAsync("/app/a=1", "/app/b=1");
@@ -78,7 +78,7 @@ public sealed class PruneTests(SyncHost host) : IClassFixture<SyncHost>
 
         Assert.Equal("False", (await host.SendAsync(Sub + "&dryRun", """{"a.json":"{}","b":"1"}""", reader))["differs"]);
         SyncAnswer changed = await host.SendAsync(Sub + "&dryRun", """{"a.json":"{","b":"1"}""", reader);
-        Assert.Equal(("True", "/app/sub/a.json forbidden breaks:json"), (changed["differs"], Assert.Single(changed.Keys)));
+        Assert.Equal(("True", "/app/sub/a.json forbidden wouldBe:update breaks:json"), (changed["differs"], Assert.Single(changed.Keys)));
         Assert.Equal("True", (await host.SendAsync(Sub + "&dryRun", """{"b":"1"}""", reader))["differs"]);
         Assert.Equal("400 not_possible", (await host.SendAsync(Sub + "&dryRun", """{"c":"1"}""", reader)).Error);
         Assert.Equal(403, (await host.SendAsync(Sub, """{"b":"1"}""", reader)).Status);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
 using WebEtcd.Node.Tests.Security;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
 namespace WebEtcd.Node.Tests.Rest;
@@ -44,6 +45,74 @@ public sealed class RacingSyncTests(SyncHost host) : IClassFixture<SyncHost>
         }
     }
 
+    /// <summary>
+    /// The oldest key of a queue holds its lock. So a lock has one holder as long as only its clients and their leases change its keys.
+    /// </summary>
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task No_lock_has_two_holders_or_outlives_its_lease(int seed)
+    {
+        long start = await host.ResetAsync("/app/anchor=0");
+        byte[] backup = await host.BackUpAsync();
+        Random late = new(seed);
+        host.Bench.BeforeStep = _ => UseLockAsync(Next(late, 8));
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => RunAllKindsAsync(new Random((seed * Writers) + writer), start, backup)));
+        await host.Node.ExpireLeasesAsync();
+
+        SyncAnswer history = await host.SendAsync($"GET changes?contains=/lock/&from={start + 1}&limit=1000");
+        JsonElement[] changes = [.. history.Json.GetProperty("changes").EnumerateArray()];
+        Assert.Contains(changes, static change => change.GetProperty("kind").ValueEquals("delete"));
+        Assert.All(changes, change => Assert.False(change.TryGetProperty("run", out _), $"seed {seed}: {change}"));
+        Assert.DoesNotContain("/lock/", await host.AllAsync(), StringComparison.Ordinal);
+
+        static int Next(Random random, int limit)
+        {
+            lock (random)
+            {
+                return random.Next(limit);
+            }
+        }
+    }
+
+    private async Task UseLockAsync(int choice)
+    {
+        try
+        {
+            await (choice switch { 0 => host.Node.ExpireLeasesAsync(), < 5 => host.LockAsync("/app/lock", "v"), _ => Task.CompletedTask });
+        }
+        catch (EtcdException error) when (error.Error == EtcdErrors.LeaseNotFound)
+        {
+            // The lease has expired before its client could queue.
+        }
+    }
+
+    private async Task RunAllKindsAsync(Random random, long start, byte[] backup)
+    {
+        string? run = null;
+        for (int round = 0; round < Rounds; round++)
+        {
+            await UseLockAsync(random.Next(5));
+            long now = await host.PutAsync($"/app/{random.Next(Names)}=v");
+            string export = (await host.SendAsync("GET export//app")).Text;
+            await UseLockAsync(random.Next(5));
+            await host.Bench.RunAsync(await host.Bench.PlanCopyAsync("/app/", "/copy/", removes: random.Next(4) == 0));
+            SyncAnswer answer = await (random.Next(5) switch
+            {
+                0 => host.SendAsync($"{Prune}&replaceAll&leased=remove", export),
+                1 => host.SendAsync("POST replace//app", """{"find":"v","with":"w"}"""),
+                2 => host.SendAsync($"POST restore//app?replaceAll&revision={random.NextInt64(start, now + 1)}"),
+                3 when run is not null => host.SendAsync($"POST runs/{run}/undo"),
+                _ => host.SendBytesAsync("POST restore//app", backup),
+            });
+
+            // A move can empty the folder just before its export.
+            Assert.True(answer.Error is "200 " or "400 bad_file", answer.Text);
+            run = answer["run"] ?? run;
+        }
+    }
+
     private async Task WriteAsync(Random random, int writer, ConcurrentBag<(long Planned, long Written)> applies)
     {
         for (int round = 0; round < Rounds; round++)
@@ -57,8 +126,9 @@ public sealed class RacingSyncTests(SyncHost host) : IClassFixture<SyncHost>
                 await ChangeAsync(random, $"hotfix{value}");
             }
 
-            SyncAnswer answer = await host.SendAsync($"{Prune}&unchangedSince={planned}", file);
-            Assert.True(answer.Error is "200 " or "409 keys_skipped" or "412 changed", answer.Text);
+            string leased = random.Next(2) == 0 ? "&leased=remove" : "";
+            SyncAnswer answer = await host.SendAsync($"{Prune}&unchangedSince={planned}{leased}", file);
+            Assert.True(answer.Error is "200 " or "409 keys_skipped" or "409 has_lease" or "412 changed", answer.Text);
             Assert.True(answer.Status != 200 || answer["skipped"] == "0", answer.Text);
             if (answer["firstRevision"] is { } written)
             {

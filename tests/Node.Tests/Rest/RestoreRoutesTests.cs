@@ -159,7 +159,7 @@ public sealed class RestoreRoutesTests : IAsyncLifetime
         byte[] backup = await SaveAsync();
         await PutAsync("/prod/a=1");
         Assert.Matches("^The upload has no keys in “/prod/”. Check the folder's name, .*snapshot download .* --at", await DetailAsync("restore//prod"));
-        Assert.Equal("The upload has no keys in “other/”. Did you mean “/other/”?", await DetailAsync("restore/other"));
+        Assert.StartsWith("The upload has no keys in “other/”. Did you mean “/other/”? To delete", await DetailAsync("restore/other"));
         Assert.Contains("no_key", (await SendAsync("restore", backup)).Text, StringComparison.Ordinal);
         Assert.Contains("'backup' is missing", (await SendAsync("restore//prod")).Text, StringComparison.Ordinal);
         Assert.Equal(["/other/a=1", "/prod/a=1"], await AllAsync());

@@ -58,7 +58,8 @@ public sealed class ScriptRoutesTests : IAsyncLifetime
         Assert.Equal(401, (await SendAsync("GET", "runs", caller: "")).Status);
 
         Answer dryRun = await SendAsync("POST", $"runs/{id}/finish?dryRun", caller: Alice);
-        Assert.Equal(("0", """[{"key":"/other/b","action":"create"},{"key":"/other/c","action":"create"}]"""), (dryRun["written"], dryRun["keys"]));
+        Assert.Equal("0", dryRun["written"]);
+        Assert.Matches("""^\[{"key":"/other/b","action":"create","diff":\["\+v.*},{"key":"/other/c","action":"create","diff":""", dryRun["keys"]);
         Assert.StartsWith("""[{"folder":"/other/","action":"write","count":2}""", dryRun["folders"], StringComparison.Ordinal);
         Answer finished = await SendAsync("POST", $"runs/{id}/finish", caller: Alice);
         Assert.Equal("2", finished["written"]);

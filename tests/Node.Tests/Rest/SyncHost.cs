@@ -10,6 +10,7 @@ using WebEtcd.Node.Tests.Runs;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Node.Tests.Rest;
 
@@ -24,6 +25,8 @@ public sealed class SyncHost : IAsyncLifetime
     internal RunBench Bench { get; private set; } = null!;
 
     internal CallContext Root => Bench.Call;
+
+    internal IServiceProvider Services => _app.Services;
 
     public async ValueTask InitializeAsync()
     {
@@ -66,6 +69,26 @@ public sealed class SyncHost : IAsyncLifetime
     {
         long lease = (await Node.Leases.GrantAsync(new LeaseGrantRequest { TTL = 3600 }, Root)).ID;
         await Node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes(key), Value = AuthNode.Bytes(value), Lease = lease }, Root);
+    }
+
+    /// <summary>Queues for a lock as etcd's clients do, with a new lease. Returns the key.</summary>
+    internal async Task<string> LockAsync(string name, string value = "")
+    {
+        long lease = (await Node.Leases.GrantAsync(new LeaseGrantRequest { TTL = 3600 }, Root)).ID;
+        string key = $"{name}/{QueueKey.Hex(lease)}";
+        await Node.Keys.PutAsync(new PutRequest { Key = AuthNode.Bytes(key), Value = AuthNode.Bytes(value), Lease = lease }, Root);
+        return key;
+    }
+
+    internal async Task<byte[]> BackUpAsync()
+    {
+        using MemoryStream backup = new();
+        await foreach (SnapshotResponse part in Node.Get<IMaintenanceService>().SnapshotAsync(new SnapshotRequest(), Root))
+        {
+            backup.Write(part.Blob.Span);
+        }
+
+        return backup.ToArray();
     }
 
     internal async Task CompactAsync() =>

@@ -53,9 +53,24 @@ public sealed class OnlyCopyTests
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("b/")]
-    public async Task The_undo_of_a_transaction_keeps_a_value_that_it_has_moved(string prefix)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_undo_of_a_promotion_keeps_a_new_key_only_if_its_source_is_gone(bool isSourceDeleted)
+    {
+        await using AuthNode node = await AuthNode.StartAsync();
+        RunBench bench = new(node);
+        await bench.PutAsync(("stage/x/on", "true"), ("prod/banner", "true"), ("prod/y/on", "true"), ("other/banner", "true"));
+        BulkRunner promotion = await bench.RunAsync(await bench.PlanAsync(new RunRequest.Promote(RunBench.Folder("stage/"), "prod/"u8.ToArray())));
+        await bench.PutAsync(("prod/banner", "false"), ("prod/y/on", "false"));
+        await bench.DeleteAsync(isSourceDeleted ? "stage/x/on" : "other/banner");
+
+        await bench.RunAsync(await bench.PlanUndoAsync(promotion));
+
+        Assert.Equal(isSourceDeleted, (await bench.AllAsync()).Contains(("prod/x/on", "true")));
+    }
+
+    [Fact]
+    public async Task The_undo_of_a_transaction_keeps_a_value_that_it_has_moved_unless_its_row_is_ticked()
     {
         await using AuthNode node = await AuthNode.StartAsync();
         RunBench bench = new(node);
@@ -64,8 +79,12 @@ public sealed class OnlyCopyTests
         RequestOp put = new() { RequestPut = new PutRequest { Key = AuthNode.Bytes("b/y"), Value = AuthNode.Bytes("real") } };
         long revision = (await node.Keys.TxnAsync(new TxnRequest { Success = { delete, put } }, bench.Call)).Header.Revision;
         await bench.PutAsync(("a/x", "default"));
-        BulkPlan undo = await bench.PlanAsync(new RunAction { UndoChange = RunIntents.At(Encoding.UTF8.GetBytes(prefix), revision) });
+        BulkPlan undo = await bench.PlanAsync(new RunRequest.UndoRevision(revision));
         Assert.Equal((1, 0), (undo.Count(PlannedChange.OnlyCopy), undo.Writes.Count));
+        Assert.Empty(undo.ChooseOffered(static _ => false).Writes);
+
+        await bench.RunAsync(undo.ChooseOffered(static _ => true));
+        Assert.Equal([("a/x", "default")], await bench.AllAsync());
     }
 
     [Fact]

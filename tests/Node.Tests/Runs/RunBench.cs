@@ -1,4 +1,5 @@
 using System.Text;
+using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Logic.Work;
 using WebEtcd.Node.Tests.Security;
@@ -23,8 +24,8 @@ internal sealed class RunBench : IKeyValueService
         Call = new CallContext { Token = caller?.Token, Origin = new CallOrigin(ChangeSource.Rest, "10.0.0.7", "tester/1") }.WithNote(caller?.Note ?? "");
         IRunLog log = memberId is { } id ? new LogOfMember(node.Get<IRunLog>(), id) : node.Get<IRunLog>();
         Service = new RunService(
-            this, node.Leases, node.Get<IAccessService>(), log, node.Get<IChangeLogService>(), time ?? TimeProvider.System,
-            node.Get<MemoryBudget>());
+            this, node.Get<IKeyBrowserService>(), node.Leases, node.Get<IAccessService>(), log, node.Get<IChangeLogService>(),
+            time ?? TimeProvider.System, node.Get<MemoryBudget>(), new FileConversions(node.Get<Ledger>()));
     }
 
     public CallContext Call { get; }
@@ -56,15 +57,16 @@ internal sealed class RunBench : IKeyValueService
             .Select(kv => (kv.Key.ToStringUtf8(), kv.Value.ToStringUtf8())),
     ];
 
-    public async Task<BulkPlan> PlanCopyAsync(string from, string to, bool removes = true) =>
-        await new BulkPlanner(this, await Service.RulesAsync(Call))
-            .CopyAsync(Folder(from), Encoding.UTF8.GetBytes(to), new CopyOptions(removes, Overwrites: true, KeepsLeases: true), Call);
+    public Task<BulkPlan> PlanCopyAsync(string from, string to, bool removes = true) =>
+        PlanAsync(new RunRequest.Copy(Folder(from), Encoding.UTF8.GetBytes(to), new CopyOptions(removes, Overwrites: true, KeepsLeases: true)));
 
-    public async Task<BulkPlan> PlanAsync(RunAction action) => await (await PlannerAsync()).PlanAsync(action, Call);
+    public Task<BulkPlan> PlanAsync(RunRequest request) => Service.PlanAsync(request, sources: null, Call);
 
-    public Task<BulkPlan> PlanUndoAsync(BulkRunner run) => PlanAsync(new RunAction { UndoRun = run.Mark!.ToString() });
+    public Task<BulkPlan> PlanAsync(RunAction action) => PlanAsync(RunRequest.Of(action));
 
-    public async Task<BulkPlan> PlanFinishAsync() => await (await PlannerAsync()).FinishAsync(Assert.Single(await Service.ListAsync(Call)), Call);
+    public Task<BulkPlan> PlanUndoAsync(BulkRunner run) => PlanAsync(new RunRequest.UndoRun(run.Mark!));
+
+    public async Task<BulkPlan> PlanFinishAsync() => await PlanAsync(new RunRequest.Finish(Assert.Single(await Service.ListAsync(Call))));
 
     /// <summary>Runs a plan, and cuts it short after some steps.</summary>
     public async Task<BulkRunner> RunAsync(BulkPlan plan, int steps = int.MaxValue)
@@ -93,9 +95,6 @@ internal sealed class RunBench : IKeyValueService
     public ValueTask<DeleteRangeResponse> DeleteRangeAsync(DeleteRangeRequest request, CallContext context) => throw new NotSupportedException();
 
     public ValueTask<CompactionResponse> CompactAsync(CompactionRequest request, CallContext context) => throw new NotSupportedException();
-
-    private async Task<RunPlanner> PlannerAsync() => new(
-        this, _node.Get<IKeyBrowserService>(), _node.Get<IChangeLogService>(), _node.Leases, await Service.RulesAsync(Call), _node.Get<Ledger>());
 
     private sealed class LogOfMember(IRunLog log, ulong memberId) : IRunLog
     {

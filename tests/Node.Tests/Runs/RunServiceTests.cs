@@ -278,6 +278,24 @@ public sealed class RunServiceTests
         Assert.Empty(await new RunBench(audited.Node, await audited.Node.LoginAsync("root", "rpw")).AllAsync());
     }
 
+    /// <summary>Version 0.27.1081633 recorded the undo of a transaction with the folder that its page showed.</summary>
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task An_undo_that_was_recorded_with_a_folder_is_finished()
+    {
+        await using AuthNode node = await AuthNode.StartAsync(SmallRequests);
+        RunBench bench = new(node);
+        await bench.PutAsync(Keys("a/", 100));
+        await bench.RunAsync(await bench.PlanAsync(new RunRequest.UndoRevision(2)) with
+        {
+            Action = new RunAction { UndoChange = RunIntents.At("a/"u8, 2) },
+        }, steps: 1);
+
+        await bench.RunAsync(await bench.PlanFinishAsync());
+
+        Assert.Empty(await bench.AllAsync());
+    }
+
     internal static (string Key, string Value)[] Keys(string folder, int count) => [.. Enumerable.Range(0, count).Select(i => ($"{folder}{i:d5}", $"v{i}"))];
 
     private static async Task<BulkPlan> PlanImportAsync(RunBench bench, (string Key, string Value)[] pairs)
@@ -288,7 +306,6 @@ public sealed class RunServiceTests
             file.Add(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(value));
         }
 
-        BulkPlanner planner = new(bench, await bench.Service.RulesAsync(bench.Call));
-        return await planner.ImportAsync(file, new FolderChange([], []), overwrites: false, bench.Call);
+        return await bench.PlanAsync(new RunRequest.Import(file, new FolderChange([], []), Overwrites: false));
     }
 }

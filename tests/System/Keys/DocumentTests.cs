@@ -74,10 +74,10 @@ public sealed class DocumentTests
         static string ValuesOf(JsonElement schema) =>
             schema.TryGetProperty("enum", out JsonElement values) ? string.Join(' ', values.EnumerateArray()) : "";
 
-        const string Bodies = "Problem ImportResult ImportedKey NewReplacement ReplaceResult ReplacedKey WordChange RestoreResult RestoredKey "
-            + "RunResult RunFolder RunSteps";
+        const string Bodies = "Problem ImportResult NewReplacement ReplaceResult WordChange RestoreResult RunKey RunResult RunFolder RunSteps";
         Assert.DoesNotContain(
             Bodies.Split(' ').SelectMany(body => FieldsOf(body).EnumerateObject()), field => !field.Value.TryGetProperty("description", out _));
+        Assert.Equal("none request rate events otherCluster", ValuesOf(FieldsOf("RunSteps").GetProperty("reason")));
         Assert.Equal("= != < >", ValuesOf(FieldsOf("TxnCondition").GetProperty("is")));
 
         (string Name, JsonElement Schema)[] parameters =
@@ -92,7 +92,7 @@ public sealed class DocumentTests
         Assert.DoesNotContain(
             parameters, parameter => parameter.Schema.GetProperty("type").ValueEquals("integer") && !parameter.Schema.TryGetProperty("minimum", out _));
         Assert.Equal(
-            ["by", "format", "in", "invalid", "kind", "period", "way"],
+            ["by", "format", "in", "invalid", "kind", "leased", "period", "way"],
             parameters.Where(parameter => ValuesOf(parameter.Schema) != "").Select(parameter => parameter.Name).Distinct().Order());
         Assert.Equal("keep write", ValuesOf(parameters.First(parameter => parameter.Name == "invalid").Schema));
     }

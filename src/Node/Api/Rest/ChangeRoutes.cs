@@ -1,8 +1,11 @@
 using System.Globalization;
+using WebEtcd.Logic.Diffs;
+using WebEtcd.Logic.Work;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
+using WebEtcd.Node.Memory;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
@@ -18,6 +21,7 @@ internal sealed class ChangeRoutes(
     KeyWatcher watcher,
     RevisionParameter revisions,
     NameHints hints,
+    Ledger ledger,
     TimeProvider time) : IRestRoutes
 {
     public static void Map(RouteGroupBuilder api)
@@ -51,7 +55,9 @@ internal sealed class ChangeRoutes(
                 Cursor,
                 Flag("follow", "Streams new changes, and earlier changes with 'since' or 'from'."),
                 Number("timeout", "With 'follow': " + StreamTimeout).Within(1, KeyWatcher.MaxTimeoutSeconds),
-                Text("note", "Part of the change's note, ignoring case."))
+                Text("note", "Part of the change's note, ignoring case."),
+                Flag("diff", "Adds the lines of each change, within the limits of a dry run."),
+                BulkCall.Secrets)
             .WithResponse(
                 "The changes, with 'next' if more pages follow. 'emptyRange', 'compactRevision', 'partial' and 'hint' say what is left out.",
                 [RestContent.Of<ChangeListBody>(), RestContent.Of<ChangeBody>(RestContent.EventStream)]);
@@ -73,7 +79,10 @@ internal sealed class ChangeRoutes(
 
         // A poller that is up to date gets no hint about names, which would cost further reads each time.
         bool mayBeMisspelled = page.Changes.Count == 0 && query.Before is null && query.FromRevision <= page.Revision;
-        ChangeListBody answer = new(page.Revision, page.Changes.Select(static change => new ChangeBody(change)), next)
+        IEnumerable<ChangeBody> listed = call.Query.GetFlag("diff")
+            ? await ledger.ReadAsync(() => CompareAsync(page, call), call.Context)
+            : page.Changes.Select(static change => new ChangeBody(change));
+        ChangeListBody answer = new(page.Revision, listed, next)
         {
             EmptyRange = emptyRange is null ? null : true,
             CompactRevision = isCompacted ? page.CompactRevision : null,
@@ -88,9 +97,31 @@ internal sealed class ChangeRoutes(
         await JsonResponse.WriteAsync(call.Http, answer);
     }
 
+    private async Task<List<ChangeBody>> CompareAsync(ChangeListPage page, RestCall call)
+    {
+        ValueHistory history = new(keys, ledger);
+        DiffAllowance diffs = new(ledger, call.Query.GetFlag(BulkCall.Secrets.Name));
+        List<ChangeBody> compared = [];
+        foreach (RecordedChange change in page.Changes)
+        {
+            string[]? lines = null;
+            if (!diffs.IsSpent && !ValueHistory.IsOldValueCompacted(change, page.CompactRevision))
+            {
+                ChangedValues values = await history.ReadChangeAsync(change, page.CompactRevision, call.Context);
+                bool isReplacement = RunMark.Of(change.Origin)?.Kind == RunKind.Replace;
+                lines = await diffs.CompareAsync([change.Key.ToArray()], values.Before, values.After, isReplacement, call.Context);
+            }
+
+            compared.Add(new ChangeBody(change, lines));
+        }
+
+        await HttpBuffers.HoldAsync(call.Http, JsonResponse.BytesWith(diffs.Bytes), call.Context.Cancellation);
+        return compared;
+    }
+
     private async Task FollowAsync(RestCall call, ChangesQuery query)
     {
-        foreach (string pageParameter in (string[])["until", "to", "limit", "cursor"])
+        foreach (string pageParameter in (string[])["until", "to", "limit", "cursor", "diff"])
         {
             if (call.Query.Has(pageParameter))
             {

@@ -21,6 +21,7 @@ internal static class RestApiExtensions
         services.TryAddSingleton<Ledger>();
         services.TryAddSingleton<FileConversions>();
         services.TryAddSingleton<RunService>();
+        services.TryAddSingleton<BulkCalls>();
         services.AddSingleton<RestPipeline>();
         services.AddSingleton<IApiDescriptionProvider>(static provider => provider.GetRequiredService<RestPipeline>());
         services.AddSingleton<CallFilter>();

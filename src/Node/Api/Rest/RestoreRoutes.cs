@@ -1,14 +1,10 @@
-using Google.Protobuf;
 using Microsoft.AspNetCore.Http.Features;
-using WebEtcd.Logic.Files;
-using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Node.Api.Rest.Bodies;
 using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
@@ -16,14 +12,7 @@ using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
 namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>Lists the scheduled backups, and brings a folder back from the history, from one of those backups or from the body.</summary>
-internal sealed class RestoreRoutes(
-    IBackupReadService backups,
-    RunService runs,
-    IKeyValueService keys,
-    IKeyBrowserService browser,
-    ILeaseService leases,
-    RevisionParameter revisions,
-    FileConversions conversions) : IRestRoutes
+internal sealed class RestoreRoutes(IBackupReadService backups, BulkCalls bulk, RevisionParameter revisions) : IRestRoutes
 {
     /// <summary>A header, because addresses reach the logs of proxies.</summary>
     public const string SecretHeader = "Etcd-Backup-Key";
@@ -46,13 +35,15 @@ internal sealed class RestoreRoutes(
             .WithName(name)
             .WithDescription(
                 "Name a revision, name a listed backup, or send a backup as the body. Keys that did not exist then are deleted. "
-                + "Only root can restore from a backup.")
+                + "Keys that have a lease now are spared. Only root can restore from a backup.")
             .WithParameters(
                 folder,
-                Text("revision", "The revision or time to go back to: 1h30m ago, 14:00, or 2030-01-31T14:00. Keys that have a lease now are spared."),
+                Text("revision", "The revision or time to go back to: 1h30m ago, 14:00, or 2030-01-31T14:00."),
                 Text("backup", "The name of a listed backup. Without it and without 'revision', the body is read."),
-                RunRoutes.DryRun,
-                RunGuards.UnchangedSince,
+                BulkCall.DryRun,
+                BulkCall.UnchangedSince,
+                BulkCall.Secrets,
+                Flag(BulkCall.ReplaceAll, "Empties the folder if it had no keys then. By default that is refused."),
                 Flag("prefix", "Restores every key with this prefix, not only the folder."),
                 Header(SecretHeader, "The secret of an encrypted backup, if it differs from --backup-key-file."),
                 Note)
@@ -71,33 +62,27 @@ internal sealed class RestoreRoutes(
     private async Task RestoreAsync(RestCall call)
     {
         call.RefuseEmptyFolder();
-        bool isDryRun = call.Query.GetFlag("dryRun");
+        BulkCall run = bulk.Begin(call);
         bool isAnyPrefix = call.Query.GetFlag("prefix");
         if (call.Key.Length == 0 && !isAnyPrefix)
         {
             throw new ProblemException(400, "no_key", $"Name a folder behind {UndecodedPath.Root}/restore/. To restore all keys, add 'prefix'.");
         }
 
-        RunGuards guards = new(call);
+        bool replacesAll = call.Query.GetFlag(BulkCall.ReplaceAll);
         byte[] prefix = isAnyPrefix ? call.Key : KeyFolder.Of(call.Key);
-        BackupComparison? backup = call.Query.Has("revision") ? null : await CompareBackupAsync(prefix, call);
-        BulkPlan plan = backup is null ? await PlanFromHistoryAsync(prefix, call) : BackupRestorePlanner.Plan(prefix, backup);
-        plan = await guards.CheckAsync(keys, runs, plan, isDryRun);
-        BulkRunner? run = isDryRun ? null : await RunRoutes.RunAsync(runs, plan, call);
-        guards.RequireNoneSkipped(run);
+        BackupComparison? backup = call.Query.Has("revision") ? null : await CompareBackupAsync(prefix, replacesAll, call);
+        AdmittedPlan admitted = backup is null
+            ? await PlanFromHistoryAsync(prefix, replacesAll, run, call)
+            : await run.PlanAsync(new RunRequest.RestoreBackup(prefix, backup));
+        RunResult result = await run.RunAsync(admitted, "run");
+        BulkPlan plan = result.Plan;
         RestoreResultBody answer = new(
-            isDryRun,
-            plan.Revision,
-            plan.RestoredRevision,
-            plan.BackupRevision,
-            backup?.IsVerified,
-            run?.Progress.Done ?? 0,
-            run?.Progress.Skipped ?? 0,
-            RunRoutes.KeysOf(plan, run));
-        await RunRoutes.AnswerAsync(call, answer, runs, plan, run);
+            run.IsDryRun, plan.Revision, plan.RestoredRevision, plan.BackupRevision, backup?.IsVerified, result.Written, result.Skipped, result.Keys);
+        await run.AnswerAsync(result, answer);
     }
 
-    private async Task<BackupComparison> CompareBackupAsync(byte[] prefix, RestCall call)
+    private async Task<BackupComparison> CompareBackupAsync(byte[] prefix, bool replacesAll, RestCall call)
     {
         string? name = call.Query.GetText("backup");
         if (name is null && !HasUpload(call.Http))
@@ -111,13 +96,18 @@ internal sealed class RestoreRoutes(
             await UnusedBody.RequireBlankAsync(call, "A restore from a named backup");
         }
 
-        var query = new BackupQuery(name ?? "The upload", prefix) { Secret = call.Http.Request.Headers[SecretHeader].ToString() };
+        var query = new BackupQuery(name ?? "The upload", prefix)
+        {
+            Secret = call.Http.Request.Headers[SecretHeader].ToString(),
+            AllowsNoKeys = replacesAll,
+            NoKeysAdvice = RunService.ReplaceAllAdvice,
+        };
         return name is null
             ? await backups.CompareUploadAsync(query, call.Http.Request.Body, call.Context)
             : await backups.CompareAsync(query, call.Context);
     }
 
-    private async Task<BulkPlan> PlanFromHistoryAsync(byte[] prefix, RestCall call)
+    private async Task<AdmittedPlan> PlanFromHistoryAsync(byte[] prefix, bool replacesAll, BulkCall run, RestCall call)
     {
         if (call.Query.Has("backup"))
         {
@@ -126,40 +116,13 @@ internal sealed class RestoreRoutes(
 
         await UnusedBody.RequireBlankAsync(call, "A restore to a revision reads no backup and");
         long revision = (await revisions.ReadAsync(call))!.Value;
-        RestorePlanner planner = new(browser, new EarlierVersions(keys, leases), await runs.RulesAsync(call.Context));
         try
         {
-            await RequireKeysAsync(prefix, revision, call.Context);
-
-            // A plan takes as much memory as a file.
-            return await conversions.RunAsync(
-                async () => await RestorePlanner.SpareLeasedAsync(keys, await planner.PlanAsync(prefix, revision, call.Context), call.Context),
-                call.Context);
+            return await run.PlanAsync(new RunRequest.RestoreHistory(prefix, revision, replacesAll));
         }
-        catch (EtcdException error) when (error.Error == EtcdErrors.Compacted)
+        catch (EtcdException error) when (error.Error == RunService.CompactedRevision)
         {
-            throw new ProblemException(410, "compacted", RestorePlanner.Compacted.Message);
-        }
-    }
-
-    /// <summary>Restoring an empty state would delete the folder, and the likely cause is a wrong name or time.</summary>
-    private async Task RequireKeysAsync(byte[] prefix, long revision, CallContext call)
-    {
-        RangeRequest range = new()
-        {
-            Key = prefix.Length == 0 ? ByteString.CopyFrom(0) : ByteString.CopyFrom(prefix),
-            RangeEnd = ByteString.CopyFrom(KeyRange.EndOfPrefix(prefix)),
-            Revision = revision,
-            CountOnly = true,
-        };
-        if ((await keys.RangeAsync(range, call)).Count == 0)
-        {
-            string place = prefix.Length == 0 ? "The store" : $"'{KeyText.Format(prefix)}'";
-            throw new ProblemException(
-                404,
-                "not_found",
-                $"{place} had no keys at revision {revision}, so nothing was restored. Check the name and the time. "
-                + "To delete the keys, send a DELETE with 'prefix'.");
+            throw new ProblemException(410, "compacted", error.Message);
         }
     }
 

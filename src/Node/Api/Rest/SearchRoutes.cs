@@ -1,4 +1,3 @@
-using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Logic.Search;
@@ -18,20 +17,13 @@ namespace WebEtcd.Node.Api.Rest;
 
 /// <summary>Find and replace of the page Keys.</summary>
 internal sealed class SearchRoutes(
-    IKeyValueService keys,
-    IKeyBrowserService browser,
-    RunService runs,
-    RevisionParameter revisions,
-    FileConversions conversions,
-    NameHints hints) : IRestRoutes
+    IKeyBrowserService browser, BulkCalls bulk, RevisionParameter revisions, Ledger ledger, NameHints hints) : IRestRoutes
 {
     private const int DefaultLimit = 1000;
     private const int MaxLimit = 5000;
 
     /// <summary>The memory of a result beside its name and the characters of its excerpt.</summary>
     private const int BytesPerHit = 256;
-
-    private readonly FolderTransfer _transfer = new(keys, runs, conversions);
 
     public static void Map(RouteGroupBuilder api)
     {
@@ -72,15 +64,15 @@ internal sealed class SearchRoutes(
                 + "A dry run lists each different change of a word in 'changes'.")
             .WithParameters(
                 folder,
-                Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
-                RunGuards.UnchangedSince,
-                RunGuards.Invalid,
-                Flag("secrets", "Shows secrets in the differences."),
+                BulkCall.DryRun,
+                BulkCall.UnchangedSince,
+                BulkCall.Invalid,
+                BulkCall.Secrets,
                 Note)
             .WithBody(RestContent.Of<NewReplacementBody>(example: """{"find":"blue","with":"green"}"""))
             .WithResponseHeaders(RestHeader.Run)
             .WithResponse<ReplaceResultBody>(
-                "The keys with a match, each with its action: update, keep, binary, forbidden or skipped." + RunRoutes.ReadAndWritten);
+                "The keys with a match, each with its action: update, keep, leased, binary, forbidden or skipped." + RunRoutes.ReadAndWritten);
 
     private async Task SearchAsync(RestCall call)
     {
@@ -106,7 +98,7 @@ internal sealed class SearchRoutes(
             Revision = await revisions.ReadAsync(call) ?? 0,
             ExcerptSource = (key, value) => SearchExcerpts.SourceOf(key, value, hidesSecrets),
         };
-        FindProgress found = await conversions.Ledger.RunAsync(KeySearch.KindOf(query), () => FindAsync(query, call), call.Context);
+        FindProgress found = await ledger.RunAsync(KeySearch.KindOf(query), () => FindAsync(query, call), call.Context);
         IEnumerable<FoundKeyBody> hits = found.Hits.Take(limit).Select(static hit => new FoundKeyBody(hit));
         SearchResultBody answer = new(found.Revision, found.SearchedKeys, found.Hits.Count > limit, hits)
         {
@@ -119,8 +111,7 @@ internal sealed class SearchRoutes(
     private async Task ReplaceAsync(RestCall call)
     {
         call.RefuseEmptyFolder();
-        ImportOptions options = new(call.Query.GetFlag("dryRun"), Overwrites: true, call.Query.GetFlag("secrets"));
-        RunGuards guards = new(call);
+        BulkCall run = bulk.Begin(call);
 
         // The texts are in the body, because they may be secrets, and addresses end up in logs.
         JsonFields body = await JsonFields.ReadAsync<NewReplacementBody>(call);
@@ -133,27 +124,17 @@ internal sealed class SearchRoutes(
             MatchesCase = body.GetFlag("matchCase", ifAbsent: true),
             WholeWords = body.GetFlag("wholeWord"),
         };
-        ReplacePlanner planner = new(keys, browser, await runs.RulesAsync(call.Context), conversions.Ledger);
-        ReplaceSearch search = await planner.FindAsync(action, call.Context);
-        (ReplacePlan planned, FolderImport writes) =
-            await conversions.RunAsync(() => PlanAsync(planner, search, guards, options, call), call.Context);
-        ImportResult result = await TransferRoutes.RunAsync(writes, "replacement", call);
-        guards.RequireNoneSkipped(result.Runner);
-        IEnumerable<ReplacedKeyBody> listed = result.Keys
-            .Concat(planned.Binary.Select(static key => new ImportedKey(key, "binary", null)))
-            .Select(static key => new ReplacedKeyBody(key));
-        int broken = planned.Plan.Keys.Count(static key => key.Breaks is not null);
-        string? run = result.Written > 0 ? result.Runner?.Mark?.ToString() : null;
-        ReplaceResultBody answer = new(
-            options.IsDryRun, result.Revision, run, result.Written, result.Skipped, broken, planned.Binary.Count, listed);
-        answer = answer with
+        RunResult result = await run.RunAsync(await run.PlanAsync(new RunRequest.Replace(action)), "replacement");
+        BulkPlan plan = result.Plan;
+        SearchExtent search = plan.Search!;
+        int broken = plan.Keys.Count(static key => key.Breaks is not null);
+        ReplaceResultBody answer = new(run.IsDryRun, plan.Revision, result.Written, result.Skipped, broken, search.Binary.Count, result.Keys)
         {
-            Changes = options.IsDryRun ? WordChangeBody.Of(planned.Plan) : null,
+            Changes = run.IsDryRun ? WordChangeBody.Of(plan) : null,
             Searched = search.SearchedKeys,
-            Partial = search.IsPartial ? true : null,
-            Hint = await ExplainScopeAsync(call, search.IsPartial, hasKeys: search.SearchedKeys > 0),
+            Hint = await ExplainScopeAsync(call, plan.HasHiddenKeys, hasKeys: search.SearchedKeys > 0),
         };
-        await JsonResponse.WriteAsync(call.Http, RunAnswerBody.Complete(answer, result.Revisions, result.Steps, result.DryPlan));
+        await run.AnswerAsync(result, answer);
     }
 
     /// <summary>Tells a search without a match from one that had nothing to search.</summary>
@@ -186,14 +167,4 @@ internal sealed class SearchRoutes(
     /// <summary>A long name is the array of the key index.</summary>
     private static long BytesOf(FindHit hit) => BytesPerHit + Math.Min(hit.Key.Length, LongKeys.MaxWholeBytes)
         + (hit.Excerpt is { } excerpt ? sizeof(char) * (excerpt.Before.Length + excerpt.Match.Length + excerpt.After.Length) : 0);
-
-    private async Task<(ReplacePlan Planned, FolderImport Writes)> PlanAsync(
-        ReplacePlanner planner, ReplaceSearch search, RunGuards guards, ImportOptions options, RestCall call)
-    {
-        ReplacePlan planned = await planner.PlanAsync(search, conversions.MostBytes, call.Context);
-        BulkPlan plan = await guards.CheckAsync(keys, runs, planned.Plan, options.IsDryRun);
-        FolderImport writes = await _transfer.PrepareAsync(plan, options, call.Context);
-        await TransferRoutes.AdmitAsync(writes, call);
-        return (planned, writes);
-    }
 }

@@ -9,7 +9,6 @@ using WebEtcd.Node.Api.Rest.Http;
 using WebEtcd.Node.Api.Rest.Keys;
 using WebEtcd.Node.Api.Rest.Routing;
 using WebEtcd.Node.Memory;
-using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
 using static WebEtcd.Node.Api.Rest.Routing.RestParameter;
@@ -19,13 +18,11 @@ namespace WebEtcd.Node.Api.Rest;
 /// <summary>Export and import: the files of the page Keys.</summary>
 internal sealed class TransferRoutes(
     IKeyValueService keys,
-    RunService runs,
+    BulkCalls bulk,
     RevisionParameter revisions,
     FileConversions conversions,
     NameHints hints) : IRestRoutes
 {
-    private readonly FolderTransfer _transfer = new(keys, runs, conversions);
-
     public static void Map(RouteGroupBuilder api)
     {
         MapExport(api, "/export/{key}", "exportFolder", PathFolder())
@@ -41,13 +38,13 @@ internal sealed class TransferRoutes(
     private static RouteHandlerBuilder MapExport(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
         api.MapGet(path, (TransferRoutes routes, RestCall call) => routes.ExportAsync(call))
             .WithName(name)
-            .WithDescription("All keys are read at one revision.")
+            .WithDescription("All keys are read at one revision. The keys of locks and elections are left out.")
             .WithParameters(
                 folder,
                 Choice("format", "The format of the file; default json.", "json", "yaml", "env", "zip"),
                 Flag("relative", "Leaves the folder out of the names, for an import into another folder."),
                 RevisionOrTime)
-            .WithResponseHeaders(RestHeader.FileName, RestHeader.ReadRevision)
+            .WithResponseHeaders(RestHeader.FileName, RestHeader.ReadRevision, RestHeader.OmittedLocks)
             .WithResponse("The file.", [RestContent.File("*/*")]);
 
     private static RouteHandlerBuilder MapImport(RouteGroupBuilder api, string path, string name, RestParameter folder) =>
@@ -56,12 +53,14 @@ internal sealed class TransferRoutes(
             .WithDescription("The body is the file. An import deletes keys only with 'prune'.")
             .WithParameters(
                 folder,
-                Flag("dryRun", "Writes nothing, and returns the differences.", example: true),
+                BulkCall.DryRun,
                 Flag("overwrite", "Replaces keys that have a different value. By default they are kept."),
                 Flag("prune", "Makes the folder equal to the file: deletes its other keys, except those with a lease. Needs 'overwrite'."),
-                RunGuards.UnchangedSince,
-                RunGuards.Invalid,
-                Flag("secrets", "Shows secrets in the differences."),
+                Flag(BulkCall.ReplaceAll, "Allows 'prune' although none of the file's keys exists."),
+                BulkCall.Leased,
+                BulkCall.UnchangedSince,
+                BulkCall.Invalid,
+                BulkCall.Secrets,
                 Choice("format", "The format of the file. Without it, that must be clear from the content.", "json", "yaml", "env", "properties", "zip"),
                 Text(
                     "from",
@@ -85,44 +84,52 @@ internal sealed class TransferRoutes(
         byte[] folder = FolderOf(call);
         bool isRelative = call.Query.GetFlag("relative");
         long revision = await revisions.ReadAsync(call) ?? 0;
-        ExportedFile file = await ConvertAsync(
+        (byte[] content, int keyCount, int locks, long readRevision) = await ConvertAsync(
             async () =>
             {
+                KeyScope scope = KeyScope.Of(folder) with { Revision = revision };
+                KeyExport export = await KeyExport.ReadAsync(keys, scope, conversions.MostBytes, call.Context);
+                byte[] written = await conversions.Ledger.Threads.RunLongAsync(
+                    () => export.Write(format, isRelative, conversions.MostTextBytes), call.Context.Cancellation);
+
                 // Only the call that has the grant waits with its file.
-                ExportedFile written = await _transfer.ExportAsync(folder, format, isRelative, revision, call.Context);
-                await HttpBuffers.HoldAsync(call.Http, written.Content.Length, call.Context.Cancellation);
-                return written;
+                await HttpBuffers.HoldAsync(call.Http, written.Length, call.Context.Cancellation);
+                return (written, export.Values.Count, export.OmittedLocks, export.Revision);
             },
             call);
 
         // A misspelled folder must not pass for a backup.
-        if (file.KeyCount == 0 && folder.Length > 0)
+        if (keyCount + locks == 0 && folder.Length > 0)
         {
             string? hint = await hints.SuggestPrefixAsync(folder, call.Context);
             throw new ProblemException(404, "not_found", $"The folder '{Encoding.UTF8.GetString(folder)}' has no keys. {hint}".TrimEnd());
         }
 
         IHeaderDictionary headers = call.Http.Response.Headers;
-        headers.ContentDisposition = $"attachment; filename=\"{file.Name}\"";
-        headers[RestHeader.ReadRevision.Name] = file.Revision.ToString(CultureInfo.InvariantCulture);
-        await JsonResponse.SendAsync(call.Http, StatusCodes.Status200OK, file.Content, ContentTypeOf(format));
+        headers.ContentDisposition = $"attachment; filename=\"{KeyFiles.NameOf(format, folder)}\"";
+        headers[RestHeader.ReadRevision.Name] = readRevision.ToString(CultureInfo.InvariantCulture);
+        headers[RestHeader.OmittedLocks.Name] = locks > 0 ? locks.ToString(CultureInfo.InvariantCulture) : null;
+        await JsonResponse.SendAsync(call.Http, StatusCodes.Status200OK, content, ContentTypeOf(format));
     }
 
     private async Task ImportAsync(RestCall call)
     {
         call.RefuseEmptyFolder();
         byte[]? from = call.Query.GetBytes("from") is { } name ? KeyFolder.Of(name) : null;
-        ImportOptions options = new(call.Query.GetFlag("dryRun"), call.Query.GetFlag("overwrite"), call.Query.GetFlag("secrets"), from)
+        (bool overwrites, bool prunes) = (call.Query.GetFlag("overwrite"), call.Query.GetFlag("prune"));
+        bool replacesAll = call.Query.GetFlag(BulkCall.ReplaceAll);
+        BulkCall run = bulk.Begin(call);
+        if (!prunes && (replacesAll || call.Query.Has(BulkCall.Leased.Name)))
         {
-            Prunes = call.Query.GetFlag("prune"),
-        };
-        RunGuards guards = new(call);
-        if (options.Prunes && call.Key.Length == 0)
+            throw QueryParameters.Invalid(replacesAll ? BulkCall.ReplaceAll : BulkCall.Leased.Name, "is only for an import with 'prune'");
+        }
+
+        if (prunes && call.Key.Length == 0)
         {
             throw new ProblemException(400, "no_key", $"'prune' needs a folder. Name it behind {UndecodedPath.Root}/import/.");
         }
 
-        if (options is { Prunes: true, Overwrites: false })
+        if (prunes && !overwrites)
         {
             throw QueryParameters.Invalid("prune", "makes the folder equal to the file, so it needs 'overwrite' too");
         }
@@ -141,62 +148,32 @@ internal sealed class TransferRoutes(
             throw new ProblemException(400, "bad_file", "The body is empty. Send the file with curl --data-binary @FILE.");
         }
 
-        (FolderImport import, KeyFile file) = await ConvertAsync(() => PlanAsync(fileName, body, options, guards, call), call);
-        ImportResult result = await RunAsync(import, "import", call);
-        guards.RequireNoneSkipped(result.Runner);
-        IEnumerable<ImportedKeyBody> differences = result.Keys.Select(static key => new ImportedKeyBody(key));
+        // One grant covers the file and its plan.
+        (AdmittedPlan admitted, KeyFile file) = await ConvertAsync(
+            async () =>
+            {
+                KeyFile parsed = await conversions.ParseAsync(fileName, body.ToByteArray(), call.Context);
+                FolderChange target = from is null ? FolderChange.Of(parsed, FolderOf(call)) : new FolderChange(from, FolderOf(call));
+                RunRequest request = prunes ? new RunRequest.Prune(parsed, target, replacesAll) : new RunRequest.Import(parsed, target, overwrites);
+                return (await run.PlanAsync(request), parsed);
+            },
+            call);
+        RunResult result = await run.RunAsync(admitted, "import");
         ImportResultBody answer = new(
-            options.IsDryRun,
-            result.Revision,
-            options is { IsDryRun: true, Prunes: true }
-                ? import.Plan.Keys.Any(static key => key.Change is not (PlannedChange.Unchanged or PlannedChange.Leased))
-                : null,
+            run.IsDryRun,
+            result.Plan.Revision,
+            run.IsDryRun && prunes ? result.Plan.Keys.Any(IsDifference) : null,
             result.Written,
             result.Skipped,
-            result.Unchanged,
+            result.Plan.Count(PlannedChange.Unchanged),
             file.Repeated > 0 ? file.Repeated : null,
             file.EmptyObjects.Count > 0 ? file.EmptyObjects.Select(static name => KeyText.Format(name)) : null,
-            differences);
-        await JsonResponse.WriteAsync(call.Http, RunAnswerBody.Complete(answer, result.Revisions, result.Steps, result.DryPlan));
+            result.Keys);
+        await run.AnswerAsync(result, answer);
     }
 
-    /// <summary>Takes the memory of a plan. Call it before the next conversion begins: a small request can make large values.</summary>
-    internal static async Task AdmitAsync(FolderImport writes, RestCall call) =>
-        await HttpBuffers.MemoryOf(call.Http).Responses.TakeAsync(writes.Bytes, ClientBuffers.MaxWait, call.Context.Cancellation);
-
-    /// <summary>Runs an admitted plan, and holds its memory until the request ends.</summary>
-    /// <exception cref="ProblemException">The run has ended early.</exception>
-    internal static async Task<ImportResult> RunAsync(FolderImport writes, string action, RestCall call)
-    {
-        try
-        {
-            ImportResult result = await writes.RunAsync(call.Context);
-            RunRoutes.RequireSuccess(result.Runner, action, call);
-            return result;
-        }
-        finally
-        {
-            HttpBuffers.Hold(call.Http, writes.Bytes);
-        }
-    }
-
-    /// <summary>The answer to a run that has ended early. Status 429 would mean that it had no effect.</summary>
-    /// <param name="text">Replaces the usual text of the failure.</param>
-    internal static Problem ProblemOf(
-        EtcdError failure, int writtenKeys, string action = "import", (long First, long Last) revisions = default, string? text = null)
-    {
-        Problem problem = ServiceProblems.Of(failure);
-        if (problem.Status == StatusCodes.Status429TooManyRequests && writtenKeys > 0)
-        {
-            problem = ServiceProblems.Of(failure with { Code = StatusCode.Unavailable });
-        }
-
-        return problem with
-        {
-            Detail = $"The {action} ended after {writtenKeys} keys. {text ?? problem.Detail}",
-            Revisions = revisions.First > 0 ? revisions : null,
-        };
-    }
+    private static bool IsDifference(PlannedKey key) =>
+        key is not ({ Change: PlannedChange.Unchanged } or { Change: PlannedChange.Leased, Value: null });
 
     private static byte[] FolderOf(RestCall call) => call.Key.Length == 0 ? [] : KeyFolder.Of(call.Key);
 
@@ -207,16 +184,6 @@ internal sealed class TransferRoutes(
         KeyFileFormat.Env => "text/plain; charset=utf-8",
         _ => "application/zip",
     };
-
-    private async Task<(FolderImport Import, KeyFile File)> PlanAsync(
-        string fileName, ByteString body, ImportOptions options, RunGuards guards, RestCall call)
-    {
-        (BulkPlan plan, KeyFile file) = await _transfer.PlanImportAsync(fileName, body.ToByteArray(), FolderOf(call), options, call.Context);
-        plan = await guards.CheckAsync(keys, runs, plan, options.IsDryRun);
-        FolderImport import = await _transfer.PrepareAsync(plan, options, call.Context);
-        await AdmitAsync(import, call);
-        return (import, file);
-    }
 
     private async ValueTask<T> ConvertAsync<T>(Func<Task<T>> convert, RestCall call)
     {

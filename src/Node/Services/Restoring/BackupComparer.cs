@@ -41,14 +41,14 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
             Index(record);
         }
 
-        if (_lastRevisions.Count == 0)
+        if (_lastRevisions.Count == 0 && !query.AllowsNoKeys)
         {
             // Restoring that state would delete the folder, and the likely cause is a wrong file or name.
             throw NoKeys(history(), cancellation);
         }
 
         FindAddedKeys(cancellation);
-        Revision last = _lastRevisions.Values.Max();
+        Revision last = _lastRevisions.Values.DefaultIfEmpty().Max();
         foreach (RevisionRecord record in history().TakeWhile(record => record.Revision <= last))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -81,7 +81,7 @@ internal sealed class BackupComparer(BackupQuery query, Func<RangeRequest, Range
             ? $"Did you mean {Quote(similar)}?"
             : "Check the folder's name, or choose another backup. With a continuous backup, "
                 + "'webetcd snapshot download LOCATION before.db --at TIME' saves the state of any earlier time. Then upload that file.";
-        return new EtcdException(StatusCode.NotFound, $"{query.Name} has no keys{place}. {advice}");
+        return new EtcdException(StatusCode.NotFound, $"{query.Name} has no keys{place}. {advice} {query.NoKeysAdvice}".TrimEnd());
     }
 
     private void Index(in RevisionRecord record)

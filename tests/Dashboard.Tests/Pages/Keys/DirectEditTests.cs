@@ -237,6 +237,21 @@ public sealed class DirectEditTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Both_editors_take_the_format_from_the_name_of_the_key()
+    {
+        _context.Store.Put("/a/db.yaml", "host: alpha");
+        RowField field = Edit();
+        await field.SaveAsync("host: [alpha");
+        Assert.Contains("no longer valid YAML", field.Page.Find(".unsaved__problem").TextContent, StringComparison.Ordinal);
+
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?prefix=/a/&key=/a/db.yaml");
+        Click(page, "Edit");
+        page.WaitForElement("textarea").Change("host: [alpha");
+        page.Find(".writing").Submit();
+        Assert.Equal("This is no longer valid YAML.", page.WaitForElement(".writing .notice__title").TextContent);
+    }
+
+    [Fact]
     public async Task Broken_json_is_saved_only_after_a_warning()
     {
         _context.Store.Put("/a/limit", "[1]");

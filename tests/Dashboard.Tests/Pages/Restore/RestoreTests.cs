@@ -122,7 +122,7 @@ public sealed class RestoreTests
         Assert.Contains("2 keys get their earlier leases back", page.Markup, StringComparison.Ordinal);
         Assert.Contains("1 key is left out, because its lease has", page.Markup, StringComparison.Ordinal);
         Run(page);
-        page.WaitForAssertion(() => Assert.Equal("2 keys restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("Partly done: 2 keys restored.", page.Find(".notice__title").TextContent));
         Assert.Equal(["/deleted=1", "/detached=1"], All(context));
         Assert.All(context.Store.All(), kv => Assert.Equal(7, kv.Lease));
     }
@@ -140,7 +140,7 @@ public sealed class RestoreTests
         page.WaitForElement("tbody tr", DashboardContext.Patience);
         Assert.Equal(["to create again", "left out: released lock"], page.FindAll("td:last-child").Select(cell => cell.TextContent));
         Run(page);
-        page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("Partly done: 1 key restored.", page.Find(".notice__title").TextContent));
         Assert.Equal(["/worker=1"], All(context));
     }
 

@@ -76,7 +76,7 @@ public sealed class RunUndoTests : IAsyncDisposable
         Assert.EndsWith("left alone: /new/05, /old/06", page.WaitForElement(".bulk__left").TextContent, StringComparison.Ordinal);
         Assert.EndsWith("/new/06", page.FindAll(".bulk__left")[1].TextContent.Trim(), StringComparison.Ordinal);
         page.Find(".bulk__run .button").Click();
-        page.WaitForAssertion(() => Assert.Equal("Undone: 70 keys restored, 67 deleted.", page.Find(".notice__title").TextContent));
+        page.WaitForAssertion(() => Assert.Equal("Partly undone: 70 keys restored, 67 deleted.", page.Find(".notice__title").TextContent));
         Assert.Equal(["/new/01=overwritten 0", "/new/05=edited 0", "/new/06=value 6 0", "/old/00=value 0 7"], Content[..4]);
         Assert.Contains("/old/06=created again 0", Content);
         Assert.Equal(Keys + 3, Content.Length);
@@ -91,7 +91,7 @@ public sealed class RunUndoTests : IAsyncDisposable
         page.WaitForElement(".bulk__run .button");
         _context.Keys.BeforeTxn = () => _context.Keys.BeforeTxn = () => _context.Store.Put("/old/between", "1");
         page.Find(".bulk__run .button").Click();
-        page.WaitForAssertion(() => Assert.Equal("70 keys deleted.", page.Find(".notice__title").TextContent));
+        page.WaitForAssertion(() => Assert.Equal("Partly done: 70 keys deleted.", page.Find(".notice__title").TextContent));
         Assert.Matches(@"1 key was created after the dry run, and stays:\s+/old/between", page.Find(".notice").TextContent);
 
         string link = UndoLink();

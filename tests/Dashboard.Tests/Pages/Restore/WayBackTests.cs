@@ -104,7 +104,7 @@ public sealed class WayBackTests
         Assert.Equal(["1 to create again", "1 left out: lease has ended"], page.FindAll(".bulk__fates button").Select(button => button.TextContent));
         Assert.DoesNotContain(OneBackup.Password, page.Markup, StringComparison.Ordinal);
         page.Find(".bulk__run button").Click();
-        page.WaitForAssertion(() => Assert.Equal("1 key restored.", page.Find(".notice__title").TextContent), DashboardContext.Patience);
+        page.WaitForAssertion(() => Assert.Equal("Partly done: 1 key restored.", page.Find(".notice__title").TextContent));
         Assert.Equal(OneBackup.Password, Assert.Single(context.Store.All()).Value.ToStringUtf8());
     }
 

@@ -101,7 +101,7 @@ internal sealed record RowEdit(byte[] Key, string Text, long Revision)
     {
         try
         {
-            return await ledger.InterpretAsync(() => SyntaxBreak.Of(current.Value.ToStringUtf8(), Text), call) is { } format
+            return await ledger.InterpretAsync(() => SyntaxBreak.Of(Key, current.Value.Memory, Value.Memory), call) is { Format: var format }
                 ? this with { Problem = $"This is no longer valid {SyntaxLanguage.Name(format)}.", IsWarned = true, MayBreakSyntax = true }
                 : null;
         }

@@ -1,11 +1,8 @@
 using Microsoft.AspNetCore.Components;
-using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Streams;
-using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
 using WebEtcd.Shared.Errors;
-using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Bulk;
 
@@ -56,29 +53,12 @@ public abstract class BulkComponent : AddressedPage
         return Task.CompletedTask;
     }
 
-    /// <summary>Makes a dry run when it is admitted. <paramref name="plan"/> gets the rules that say which keys the user can write.</summary>
-    private protected Task PlanAsync(Func<KeyRules, Task<BulkPlan>> plan) => PlanAsync(
-        rules => Services.GetRequiredService<FileConversions>().RunAsync(async () => await MarkAsync(await plan(rules)), Call),
-        static planned => planned);
-
-    /// <summary>Marks the values that would become invalid. A plan without an action is only a comparison of two revisions.</summary>
-    private protected async Task<BulkPlan> MarkAsync(BulkPlan plan) =>
-        plan.Action is null ? plan : await new SyntaxMarks(GetKeysWithSecrets(), Ledger).AddToAsync(plan, Call);
+    private protected Task PlanAsync(RunRequest request) => PlanAsync(() => Runs.PlanAsync(request, Call), static plan => plan);
 
     /// <summary>Makes a dry run whose result has more than the plan.</summary>
     /// <param name="read">Must not change what the form shows, because it may be outdated when it ends.</param>
     /// <param name="show">Keeps what the form says about the plan, such as its source, and returns the plan. Called only for the latest dry run.</param>
-    private protected Task PlanAsync<T>(Func<KeyRules, Task<T>> read, Func<T, BulkPlan> show) =>
-        ReadAsync(async () => await read(await ReadRulesAsync()), result => Plan = show(result));
-
-    private protected Task PlanKeysAsync(Func<BulkPlanner, Task<BulkPlan>> plan) => PlanAsync(rules => plan(new BulkPlanner(GetKeysWithSecrets(), rules)));
-
-    private protected async Task<KeyRules> ReadRulesAsync() =>
-        new(await WriteRights.OfAsync(Get<IAccessService>(), Call), key => IsMasked(key))
-        {
-            MostKeys = Runs.MostKeys,
-            MostWrittenBytes = Runs.MostWrittenBytes,
-        };
+    private protected Task PlanAsync<T>(Func<Task<T>> read, Func<T, BulkPlan> show) => ReadAsync(read, result => Plan = show(result));
 
     /// <summary>Removes the plan, also one that is still being read, and shows a problem if there is one.</summary>
     /// <returns>False while the plan runs. It then stays, and the caller must ignore the user's choice.</returns>

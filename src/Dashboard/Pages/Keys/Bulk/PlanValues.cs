@@ -30,15 +30,7 @@ internal sealed class PlanValues(IKeyValueService keys, Ledger ledger, Masks mas
     /// <summary>Returns null for a key that does not exist before or after the run.</summary>
     public async Task<(ByteString? Before, ByteString? After)> ReadAsync(PlannedKey planned, CallContext call)
     {
-        ByteString? before = planned.ModRevision > 0 ? await _history.ReadAsync(planned.Key, plan.Revision, call) : null;
-        ByteString? after = planned switch
-        {
-            { Change: PlannedChange.Deleted } => null,
-            { Value: { } value } => value,
-            { Source: { } source } => await _history.ReadAsync(source, plan.Revision, call),
-            _ => await _history.ReadAsync(planned.Key, plan.RestoredRevision ?? plan.Revision, call),
-        };
-
+        (ByteString? before, ByteString? after) = await plan.ReadValuesAsync(planned, _history, call);
         return await ledger.InterpretAsync(
             () => masks.OfPair(planned.Key, before, after, planned.Source, isReplacement: plan.Kind == RunKind.Replace), call);
     }

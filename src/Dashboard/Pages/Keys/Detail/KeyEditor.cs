@@ -78,7 +78,7 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
                 Current = isFirstRead ? currentPair : Current;
                 if (isFirstRead)
                 {
-                    Value = new ValueDraft(currentPair?.Value.Memory ?? default, Draft, DraftIsHex);
+                    Value = new ValueDraft(currentPair?.Value.Memory ?? default, Draft, DraftIsHex, key);
                 }
 
                 Outdated = (currentPair?.ModRevision ?? 0) != DraftRevision;
@@ -104,7 +104,7 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
         Editing = true;
         DraftRevision = Current?.ModRevision ?? 0;
         Lease.Reset();
-        Value = ValueDraft.Of(Current?.Value.Memory ?? default);
+        Value = ValueDraft.Of(Current?.Value.Memory ?? default, Current?.Key.Memory ?? default);
         DraftSerial++;
         DraftProblem = null;
     }
@@ -113,7 +113,7 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
     public void ResumeEdit(string draft, long revision, bool isHex)
     {
         Editing = true;
-        Value = new ValueDraft(Current?.Value.Memory ?? default, draft, isHex);
+        Value = new ValueDraft(Current?.Value.Memory ?? default, draft, isHex, Current?.Key.Memory ?? default);
         DraftSerial++;
         DraftRevision = revision;
         DraftProblem = null;
@@ -162,11 +162,8 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
 
     /// <summary>Returns what saving the draft would break; null for nothing. In a conflict, the current value is that of the other user.</summary>
     /// <exception cref="EtcdException">The check has waited too long.</exception>
-    public Task<DraftBreak?> FindBreakAsync(CallContext call) => InterpretAsync(
-        static (draft, current, conflict) => conflict?.Theirs is { } theirs ? draft.BreakOf(theirs.Value.Memory)
-            : current is not null && draft.ReadSyntax().Error is not null ? draft.BreakOf(current.Value.Memory)
-            : null,
-        call);
+    public Task<FormatBreak?> FindBreakAsync(CallContext call) => InterpretAsync(
+        static (draft, current, conflict) => (conflict?.Theirs ?? current) is { } replaced ? draft.BreakOf(replaced.Value.Memory) : null, call);
 
     /// <summary>Replaces the draft by the merged text, for the user to check and save. Only then is it based on the other user's revision.</summary>
     /// <exception cref="EtcdException">The merge has waited too long.</exception>

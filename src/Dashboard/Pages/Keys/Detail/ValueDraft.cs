@@ -17,6 +17,8 @@ public sealed class ValueDraft
     /// <summary>The largest value that is edited in hex, with three characters for each byte.</summary>
     private const int MaxHexBytes = 1 << 20;
 
+    private readonly ReadOnlyMemory<byte> _key;
+
     // The replaced text, if it has other line ends than LF.
     private readonly string? _textWithCarriageReturns;
     private readonly bool _hasOrderMark;
@@ -28,10 +30,12 @@ public sealed class ValueDraft
 
     /// <param name="replaced">The value that the draft replaces, which decides about format, line ends and layout.</param>
     /// <param name="text">Null for the text of that value.</param>
-    public ValueDraft(ReadOnlyMemory<byte> replaced, string? text, bool isHex)
+    /// <param name="key">Its extension can name the format. Empty while the key has no name.</param>
+    public ValueDraft(ReadOnlyMemory<byte> replaced, string? text, bool isHex, ReadOnlyMemory<byte> key)
     {
+        _key = key;
         string stored = isHex ? "" : Encoding.UTF8.GetString(TextMarks.Strip(replaced).Span);
-        _baseSyntax = new(() => BaseSyntax.Of(replaced), LazyThreadSafetyMode.PublicationOnly);
+        _baseSyntax = new(() => BaseSyntax.Of(key.Span, replaced), LazyThreadSafetyMode.PublicationOnly);
         _textWithCarriageReturns = stored.Contains('\r', StringComparison.Ordinal) ? stored : null;
         _hasOrderMark = TextMarks.HasOrderMark(replaced.Span);
         _isSpaced = IsCompact(stored, isSpaced: true);
@@ -58,13 +62,14 @@ public sealed class ValueDraft
     /// <summary>Whether a value is small enough to be edited.</summary>
     public static bool Fits(ReadOnlySpan<byte> value) => value.Length <= MaxHexBytes || (value.Length <= MaxTextBytes && KeyText.IsText(value));
 
-    public static ValueDraft Of(ReadOnlyMemory<byte> value) => new(value, text: null, isHex: !KeyText.IsText(value.Span));
+    public static ValueDraft Of(ReadOnlyMemory<byte> value, ReadOnlyMemory<byte> key = default) =>
+        new(value, text: null, isHex: !KeyText.IsText(value.Span), key);
 
     /// <summary>Returns this instance if the text is the same.</summary>
     public ValueDraft WithText(string text) => text == Text ? this : Copy(text);
 
     /// <summary>Returns a draft that replaces another version of the value. It takes that version's line ends and layout, which belong to its change.</summary>
-    public ValueDraft MergedWith(ReadOnlyMemory<byte> version, string text) => new(version, text, IsHex);
+    public ValueDraft MergedWith(ReadOnlyMemory<byte> version, string text) => new(version, text, IsHex, _key);
 
     /// <summary>Converts another version of the value to the same layout, so that both can be compared.</summary>
     public string Show(ReadOnlyMemory<byte> value)
@@ -97,7 +102,9 @@ public sealed class ValueDraft
     public DraftSyntax ReadSyntax()
     {
         BaseSyntax old = _baseSyntax.Value;
-        ValueFormat format = IsHex ? ValueFormat.Hex : old.Format == ValueFormat.Text ? ValueText.Suggest(Encoding.UTF8.GetBytes(Text)) : old.Format;
+        ValueFormat format = IsHex ? ValueFormat.Hex
+            : old.Format == ValueFormat.Text ? SyntaxBreak.FormatOf(_key.Span, Encoding.UTF8.GetBytes(Text))
+            : old.Format;
 
         // The readers of a value without comments may not accept them. A value that was no JSON before has no such readers.
         bool allowsComments = format == ValueFormat.Json && (old.HasComments || old.Format != ValueFormat.Json);
@@ -106,9 +113,7 @@ public sealed class ValueDraft
     }
 
     /// <summary>Returns the format in which the value is valid and the text is not; null for none.</summary>
-    public DraftBreak? BreakOf(ReadOnlyMemory<byte> value) => !IsHex && SyntaxBreak.Of(Show(value), Text) is { } format
-        ? new DraftBreak(format, SyntaxBreak.IsUnchecked(Text, format))
-        : null;
+    public FormatBreak? BreakOf(ReadOnlyMemory<byte> value) => ToBytes() is { } saved ? SyntaxBreak.Of(_key.Span, value, saved) : null;
 
     private ValueDraft Copy(string text)
     {
@@ -125,9 +130,9 @@ public sealed class ValueDraft
     /// <param name="IsToml">Files such as .env and INI look like TOML, but follow other rules.</param>
     private sealed record BaseSyntax(ValueFormat Format, bool IsToml, bool HasComments)
     {
-        public static BaseSyntax Of(ReadOnlyMemory<byte> value)
+        public static BaseSyntax Of(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> value)
         {
-            ValueFormat format = ValueText.Suggest(value);
+            ValueFormat format = SyntaxBreak.FormatOf(key, value);
             ReadOnlySpan<byte> text = TextMarks.Strip(value).Span;
             bool isToml = format == ValueFormat.Toml && DraftCheck.Of(Encoding.UTF8.GetString(text), format) is null;
             return new BaseSyntax(format, isToml, format == ValueFormat.Json && CommentedJson.Is(text));
@@ -140,10 +145,6 @@ public sealed class ValueDraft
 /// <param name="IsCommentedJson">The text is JSON that is valid only with comments or trailing commas.</param>
 /// <param name="WillBeCompact">The text is indented for editing, and saved on a single line as before.</param>
 public sealed record DraftSyntax(ValueFormat Format, TextProblem? Error, bool IsCommentedJson, bool WillBeCompact);
-
-/// <summary>A draft has a syntax error that the current value does not have, so clients may fail to read it.</summary>
-/// <param name="IsUnchecked">The draft is only too long to be checked.</param>
-public sealed record DraftBreak(ValueFormat Format, bool IsUnchecked);
 
 /// <summary>The data with which another node continues a draft that the browser has kept.</summary>
 /// <param name="Revision">The revision that the draft is based on.</param>

@@ -114,7 +114,7 @@ internal sealed record ChangeListBody(long Revision, IEnumerable<ChangeBody> Cha
     public string? Hint { get; init; }
 }
 
-internal readonly struct ChangeBody(RecordedChange change)
+internal readonly struct ChangeBody(RecordedChange change, IReadOnlyList<string>? diff = null)
 {
     public long Revision => change.Place.Revision;
 
@@ -137,6 +137,12 @@ internal readonly struct ChangeBody(RecordedChange change)
     public string? Client => IfKnown(change.Origin?.Client);
 
     public string? Note => IfKnown(change.Origin?.Note);
+
+    [Described("The ID of the bulk operation that made the change, for its undo.")]
+    public string? Run => RunMark.Of(change.Origin)?.ToString();
+
+    [Described("With 'diff', " + DescribedAttribute.Lines)]
+    public IReadOnlyList<string>? Diff => diff;
 
     private static string? IfKnown(string? text) => text is "" ? null : text;
 }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using System.Text.Unicode;
+using WebEtcd.Logic.Runs;
 
 namespace WebEtcd.Node.Api.Rest.Bodies;
 
@@ -61,6 +62,12 @@ internal sealed partial class RestJson : JsonSerializerContext
 
     public static void Write<T>(Utf8JsonWriter json, T body) => JsonSerializer.Serialize(json, body, ForResponse<T>());
 
+    /// <summary>The word of an enum's member in bodies and parameters.</summary>
+    public static string WordOf(string memberName) => JsonNamingPolicy.CamelCase.ConvertName(memberName);
+
+    private static JsonStringEnumConverter<T> WordsOf<T>()
+        where T : struct, Enum => new(JsonNamingPolicy.CamelCase, allowIntegerValues: false);
+
     private static JsonSerializerOptions CreateOptions(params JsonConverter[] converters)
     {
         // HTML characters need no escaping, because browsers do not treat a response as a page.
@@ -69,6 +76,7 @@ internal sealed partial class RestJson : JsonSerializerContext
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
             DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+            Converters = { WordsOf<KeyAction>(), WordsOf<KeyIntent>(), WordsOf<FolderAction>(), WordsOf<CheckedFormat>(), WordsOf<StepLimit>() },
         };
         foreach (JsonConverter converter in converters)
         {
@@ -111,11 +119,11 @@ internal sealed record ProblemBody(
     [property: Described("The cause and the next step, for people.")] string Detail,
     [property: Described("The first revision that a bulk operation has written before its error.")] long? FirstRevision,
     [property: Described("The last revision that a bulk operation has written before its error.")] long? LastRevision,
-    [property: Described("With the code keys_skipped, the ID of the bulk operation, for its undo.")] string? Run,
-    [property: Described("With 'unchangedSince', the keys that have changed.")] IEnumerable<RestoredKeyBody>? Keys);
+    [property: Described("The ID of a bulk operation that has written or skipped keys before its error, for its undo.")] string? Run,
+    [property: Described("With the codes changed, keys_skipped and has_lease, the keys in question.")] IEnumerable<RunKeyBody>? Keys);
 
 /// <summary>Explains a member of a body in the OpenAPI document.</summary>
-/// <param name="values">The texts that the member can have; none if it can have any.</param>
+/// <param name="values">The texts that a member of a request can have; none if it can have any, or is an enum.</param>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class DescribedAttribute(string text, params string[] values) : Attribute
 {
@@ -125,9 +133,7 @@ internal sealed class DescribedAttribute(string text, params string[] values) : 
     public const string Revision = "The revision at which the keys were read, before any write. Pass that of a dry run as 'unchangedSince'.";
     public const string Written = "The number of keys that were written or deleted.";
     public const string Skipped = "The number of keys that were left alone, because they changed during the request.";
-    public const string Diff = "In a dry run, the lines of the difference, each after its sign: + or -, a space, or @ for omitted lines.";
-    public const string Breaks = "The format in which the current value is valid, and the new one is not.";
-    public const string Unchecked = "With 'breaks': the new value is too long to check, so it may still be valid.";
+    public const string Lines = "the lines of the difference, each after its sign: + or -, a space, or @ for omitted lines.";
 
     public string Text => text;
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using WebEtcd.Logic.Runs;
 
 namespace WebEtcd.Node.Api.Rest.Bodies;
@@ -32,7 +31,7 @@ internal sealed record RunResultBody(
     [property: Described("The revision at which the keys were read, before any write.")] long Revision,
     [property: Described(DescribedAttribute.Written)] int Written,
     [property: Described(DescribedAttribute.Skipped)] int Skipped,
-    [property: Described("The keys that are not yet as they should be.")] IEnumerable<RestoredKeyBody> Keys)
+    [property: Described("The keys that are not yet as they should be.")] IEnumerable<RunKeyBody> Keys)
     : RunAnswerBody
 {
     [Described("The number of listed keys that the plan leaves alone, such as those with the action changedSince.")]
@@ -43,6 +42,9 @@ internal sealed record RunResultBody(
 internal abstract record RunAnswerBody
 {
     private (long First, long Last) _revisions;
+
+    [Described("The ID of the bulk operation, for its undo; absent if nothing was written.")]
+    public string? Run { get; private set; }
 
     [Described("The first revision that the request has written; absent if it has written nothing.")]
     public long? FirstRevision => _revisions.First > 0 ? _revisions.First : null;
@@ -56,23 +58,28 @@ internal abstract record RunAnswerBody
     [Described("In a dry run, the folders that it would change.")]
     public IEnumerable<RunFolderBody>? Folders { get; private set; }
 
-    [Described("True if the operation does not cover all keys that the request has named; otherwise absent.")]
+    [Described("True if a key does not end as the request has asked, or could not be read; otherwise absent.")]
     public bool? Partial { get; init; }
 
     [Described("What the operation leaves out, for people.")]
     public string? Hint { get; init; }
 
-    /// <summary>Returns a copy of an answer with these members.</summary>
-    public static T Complete<T>(T answer, (long First, long Last) revisions, StepForecast? steps = null, BulkPlan? dryPlan = null)
-        where T : RunAnswerBody => answer with
-        {
-            _revisions = revisions,
-            Steps = RunStepsBody.Of(steps),
-            Folders = dryPlan is null ? null : RunFolderBody.Of(dryPlan),
-        };
+    /// <summary>Returns a copy of the answer to a run, with what it has written.</summary>
+    public static T OfRun<T>(T answer, BulkRunner run)
+        where T : RunAnswerBody => answer with { _revisions = run.Revisions, Run = run.Progress.Done > 0 ? run.Mark?.ToString() : null };
+
+    /// <summary>Returns a copy of the answer to a dry run, with what it would write.</summary>
+    public static T OfDryRun<T>(T answer, BulkPlan plan, StepForecast steps)
+        where T : RunAnswerBody => answer with { Steps = RunStepsBody.Of(steps), Folders = RunFolderBody.Of(plan) };
 }
 
-internal readonly struct RunFolderBody(byte[] folder, string action, int count)
+internal enum FolderAction
+{
+    Write,
+    Delete,
+}
+
+internal readonly struct RunFolderBody(byte[] folder, FolderAction action, int count)
 {
     [Described("The folder, if it is valid UTF-8.")]
     public Utf8Text? Folder => Utf8Text.Of(folder);
@@ -80,25 +87,25 @@ internal readonly struct RunFolderBody(byte[] folder, string action, int count)
     [Described("The folder in base64, if it is not valid UTF-8.")]
     public byte[]? Folder64 => Utf8Text.Otherwise(folder);
 
-    [Described("What happens to the counted keys.", "write", "delete")]
-    public string Action => action;
+    [Described("What happens to the counted keys.")]
+    public FolderAction Action => action;
 
     [Described("The number of keys.")]
     public int Count => count;
 
     public static IEnumerable<RunFolderBody> Of(BulkPlan plan) =>
-        Of(FolderCounts.WrittenBy(plan), "write").Concat(Of(FolderCounts.DeletedBy(plan), "delete"));
+        Of(FolderCounts.WrittenBy(plan), FolderAction.Write).Concat(Of(FolderCounts.DeletedBy(plan), FolderAction.Delete));
 
-    private static IEnumerable<RunFolderBody> Of(FolderCounts? counts, string verb) =>
+    private static IEnumerable<RunFolderBody> Of(FolderCounts? counts, FolderAction verb) =>
         counts?.Parts.Select(part => new RunFolderBody(part.Folder, verb, part.Keys)) ?? [];
 }
 
 internal sealed record RunStepsBody(
     [property: Described("The number of transactions.")] int Count,
-    [property: Described("The first limit that the whole operation exceeds.", "request", "rate", "events", "otherCluster")] string Reason,
+    [property: Described("The first limit that the whole operation exceeds; none if it takes one step.")] StepLimit Reason,
     [property: Described("The reason, for people.")] string Detail)
 {
     public static RunStepsBody? Of(StepForecast? forecast) => forecast is { Detail: { } detail }
-        ? new RunStepsBody(forecast.Count, JsonNamingPolicy.CamelCase.ConvertName(forecast.Limit.ToString()), detail)
+        ? new RunStepsBody(forecast.Count, forecast.Limit, detail)
         : null;
 }

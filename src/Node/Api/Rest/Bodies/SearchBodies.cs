@@ -39,12 +39,11 @@ internal sealed record NewReplacementBody(
 internal sealed record ReplaceResultBody(
     [property: Described(DescribedAttribute.DryRun)] bool DryRun,
     [property: Described(DescribedAttribute.Revision)] long Revision,
-    [property: Described("The ID of the bulk operation, for its undo; absent if nothing was written.")] string? Run,
     [property: Described(DescribedAttribute.Written)] int Written,
     [property: Described(DescribedAttribute.Skipped)] int Skipped,
     [property: Described("The number of values that are valid now, and not after the replacement.")] int Invalid,
     [property: Described("The number of keys that are left alone because their values are not text.")] int Binary,
-    [property: Described("The keys with a match.")] IEnumerable<ReplacedKeyBody> Keys)
+    [property: Described("The keys with a match.")] IEnumerable<RunKeyBody> Keys)
     : RunAnswerBody
 {
     [Described("In a dry run, each different change of a word, without secrets.")]
@@ -62,25 +61,4 @@ internal sealed record WordChangeBody(
 {
     public static IEnumerable<WordChangeBody> Of(BulkPlan plan) => WordChanges.Count(plan.Keys.SelectMany(static key => key.Words))
         .Select(static count => new WordChangeBody(count.Change.Before, count.Change.After, count.Values, count.Change.IsPartial));
-}
-
-internal readonly struct ReplacedKeyBody(ImportedKey key)
-{
-    [Described(DescribedAttribute.Key)]
-    public Utf8Text? Key => Utf8Text.Of(key.Key);
-
-    [Described(DescribedAttribute.Key64)]
-    public byte[]? Key64 => Utf8Text.Otherwise(key.Key);
-
-    [Described("update, or the reason why the key stays as it is.", "update", "keep", "binary", "forbidden", "skipped")]
-    public string Action => key.Action;
-
-    [Described(DescribedAttribute.Breaks, "json", "yaml", "toml", "xml", "pem")]
-    public string? Breaks => ImportedKeyBody.WordOf(key.Breaks);
-
-    [Described(DescribedAttribute.Unchecked)]
-    public bool? Unchecked => key.IsUnchecked ? true : null;
-
-    [Described(DescribedAttribute.Diff)]
-    public IReadOnlyList<string>? Diff => key.Diff;
 }

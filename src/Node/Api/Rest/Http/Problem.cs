@@ -16,11 +16,11 @@ internal sealed record Problem(int Status, string Code, string Detail)
     /// <summary>The revisions that a run has written before its error; null if it has written nothing, and for other calls.</summary>
     public (long First, long Last)? Revisions { get; init; }
 
-    /// <summary>The ID of a run that has skipped keys.</summary>
+    /// <summary>The ID of a run that has written or skipped keys.</summary>
     public string? Run { get; init; }
 
     /// <summary>The keys that have failed the condition of a run.</summary>
-    public IEnumerable<RestoredKeyBody>? Keys { get; init; }
+    public IEnumerable<RunKeyBody>? Keys { get; init; }
 }
 
 /// <summary>Ends a call with a <see cref="Problem"/> as the response.</summary>

@@ -25,9 +25,12 @@ internal sealed record RestHeader(string Name, JsonSchemaType Type, string Descr
     public static RestHeader OtherValues { get; } =
         new("Etcd-Other-Values", JsonSchemaType.Integer, "With 'jsonValues', the number of values that were left out.");
 
+    public static RestHeader OmittedLocks { get; } =
+        new("Etcd-Omitted-Locks", JsonSchemaType.Integer, "The number of keys of locks and elections that are left out, if there are any.");
+
     public static RestHeader FileName { get; } = new("Content-Disposition", JsonSchemaType.String, "Suggests a name for the file.");
 
     public static RestHeader[] OfValue { get; } = [ETag, Revision, ReadRevision, CreateRevision, Version, Lease];
 
-    public static RestHeader[] All { get; } = [.. OfValue, Run, OtherValues, FileName];
+    public static RestHeader[] All { get; } = [.. OfValue, Run, OtherValues, OmittedLocks, FileName];
 }

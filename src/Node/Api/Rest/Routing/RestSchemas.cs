@@ -58,13 +58,14 @@ internal sealed class RestSchemas(OpenApiDocument document)
         // OpenAPI 3.0 ignores all that stands beside a reference.
         OpenApiSchema own = schema as OpenApiSchema ?? new OpenApiSchema { AllOf = [schema] };
         own.Description = described.Text;
-        own.Enum = EnumOf(described.Values);
+        own.Enum ??= EnumOf(described.Values);
         return own;
     }
 
     private static OpenApiSchema ScalarOf(Type type) => type switch
     {
         _ when type == typeof(string) || type == typeof(Utf8Text) => Text,
+        { IsEnum: true } => new() { Type = JsonSchemaType.String, Enum = EnumOf([.. Enum.GetNames(type).Select(RestJson.WordOf)]) },
         _ when type == typeof(byte[]) => new() { Type = JsonSchemaType.String, Format = "byte" },
         _ when type == typeof(bool) => new() { Type = JsonSchemaType.Boolean },
         _ when type == typeof(int) => new() { Type = JsonSchemaType.Integer, Format = "int32" },

@@ -162,7 +162,7 @@ public sealed class DifferencesTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("", "2 keys renamed.", "/prod/a 7|/staging/a 0")]
+    [InlineData("", "Partly done: 2 keys renamed.", "/prod/a 7|/staging/a 0")]
     [InlineData("&overwrite=1", "3 keys renamed.", "/prod/a 0")]
     public void A_move_does_not_trade_a_key_for_an_equal_one_that_expires(string option, string result, string keys)
     {

@@ -42,6 +42,16 @@ public sealed class ValueDraftTests
     }
 
     [Theory]
+    [InlineData("db.yaml", "host: alpha", "host: [alpha", true)]
+    [InlineData("README.md", "- one\n- two\n", "- one\n- two\n\nSee the wiki.\n", false)]
+    public void The_name_of_the_key_decides_about_the_format(string key, string stored, string written, bool breaks)
+    {
+        byte[] value = Encoding.UTF8.GetBytes(stored);
+        ValueDraft draft = ValueDraft.Of(value, Encoding.UTF8.GetBytes(key)).WithText(written);
+        Assert.Equal((breaks, breaks), (draft.ReadSyntax().Error is not null, draft.BreakOf(value) is not null));
+    }
+
+    [Theory]
     [InlineData("[db]\nport = 1\n", true)]
     [InlineData("[db]\nhost = db one\n", false)]
     public void A_file_that_only_looks_like_toml_is_not_judged_as_toml(string stored, bool hasError)
