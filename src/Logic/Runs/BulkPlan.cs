@@ -176,6 +176,10 @@ public sealed record BulkPlan(RunKind Kind, long Revision, IReadOnlyList<Planned
     /// <summary>The same plan for other keys, in key order.</summary>
     public BulkPlan With(IReadOnlyList<PlannedKey> keys) => this with { Keys = keys, Writes = WritesOf(keys, Removes) };
 
+    /// <summary>The plan that a caller with write permission would get, so that a reader's dry run meets the same refusals.</summary>
+    public BulkPlan AsPermitted() =>
+        With([.. Keys.Select(key => key is { Change: PlannedChange.Forbidden, Intended: { } intended } ? key with { Change = intended } : key)]);
+
     /// <summary>The same plan without the writes that are not ticked.</summary>
     public BulkPlan Choose(Func<PlannedKey, bool> isTicked) => With([.. Keys.Where(key => !IsWritten(key) || isTicked(key))]);
 

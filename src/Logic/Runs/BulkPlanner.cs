@@ -119,6 +119,7 @@ internal sealed class BulkPlanner(IKeyValueService keys, KeyRules rules)
         }
 
         BulkPlan import = await ImportAsync(file, target, overwrites: true, call);
+        import.AsPermitted().CheckSizes(rules.MostWrittenBytes);
         BulkPlan plan = await AddOtherKeysAsync(import, KeyScope.Of(target.To), call);
         if (!replacesAll && import.Keys.All(key => key.ModRevision == 0)
             && plan.Keys.FirstOrDefault(key => key is { ModRevision: > 0, CurrentLease: 0 }) is { } deleted)

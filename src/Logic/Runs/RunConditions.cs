@@ -32,11 +32,10 @@ internal sealed record RunConditions(bool IsDryRun)
     {
         if (Invalid == InvalidChoice.Keep)
         {
-            plan = plan.With(
-                [.. plan.Keys.Select(key => key is { IsPut: true, Breaks: not null } ? key with { Change = PlannedChange.Kept } : key)]);
+            plan = plan.With([.. plan.Keys.Select(KeepIfInvalid)]);
         }
 
-        if (UnchangedSince is { } since && await FindChangedAsync(plan, since, history, call) is { Length: > 0 } changed)
+        if (UnchangedSince is { } since && await FindChangedAsync(plan.AsPermitted(), since, history, call) is { Length: > 0 } changed)
         {
             throw new RunRefusedException(new RunRefusal.Changed(since, changed));
         }
@@ -56,6 +55,13 @@ internal sealed record RunConditions(bool IsDryRun)
             ? throw new RunRefusedException(new RunRefusal.BecomesInvalid(broken))
             : plan;
     }
+
+    private static PlannedKey KeepIfInvalid(PlannedKey key) => key switch
+    {
+        { IsPut: true, Breaks: not null } => key with { Change = PlannedChange.Kept },
+        { Change: PlannedChange.Forbidden, Breaks: not null } => key with { Intended = PlannedChange.Kept },
+        _ => key,
+    };
 
     /// <summary>An existing key has the revision of its last change. A deleted one has none, so only keys to create need the history.</summary>
     private static async Task<PlannedKey[]> FindChangedAsync(BulkPlan plan, long since, IChangeLogService history, CallContext call)

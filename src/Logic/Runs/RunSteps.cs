@@ -30,7 +30,11 @@ internal readonly record struct StepSize(int Keys, StepLimit Limit, LimitRow? Fo
 /// <summary>How a run would be divided now, for its dry run.</summary>
 /// <param name="Limit">The first limit that the whole run exceeds.</param>
 /// <param name="Detail">The reason in words; null if no limit is exceeded.</param>
-public sealed record StepForecast(int Count, StepLimit Limit, string? Detail);
+public sealed record StepForecast(int Count, StepLimit Limit, string? Detail)
+{
+    /// <summary>Why a folder's size limit would refuse the run; null if it would not.</summary>
+    public string? FullFolder { get; init; }
+}
 
 /// <summary>The rule that divides the writes of a plan into transactions. A plan within all limits is one revision.</summary>
 internal static class RunSteps
@@ -89,17 +93,16 @@ internal static class RunSteps
         StepSize whole = Fill(plan, ordered, limits, isWhole: true);
         StepLimit limit = limits.IsOtherCluster && whole.Limit == StepLimit.Request ? StepLimit.OtherCluster : whole.Limit;
         string? detail = limit == StepLimit.None ? null : Explain(limit, whole.Folder);
-        detail = FullFolders.Describe(plan, steps, limits) is { } full
-            ? $"{full} Otherwise the writes are refused. {detail}".TrimEnd()
-            : detail;
+        string? full = FullFolders.Describe(plan, steps, limits);
+        detail = full is null ? detail : $"{full} Otherwise the writes are refused. {detail}".TrimEnd();
         if (Array.Find(ordered, key => EventBytesOf(key, plan, limits) > MaxEventBytes) is not { } large)
         {
-            return new StepForecast(steps.Count, limit, detail);
+            return new StepForecast(steps.Count, limit, detail) { FullFolder = full };
         }
 
         string warning = $"With its previous value, the change of {KeyText.Format(large.Key)} alone is larger than 4 MiB. "
             + "It ends a watcher whose client accepts no more than that.";
-        return new StepForecast(steps.Count, detail is null ? StepLimit.Events : limit, $"{detail} {warning}".TrimStart());
+        return new StepForecast(steps.Count, detail is null ? StepLimit.Events : limit, $"{detail} {warning}".TrimStart()) { FullFolder = full };
     }
 
     /// <summary>Says why a folder's size limit would end the run halfway; null if it would not. A single step is refused as a whole.</summary>

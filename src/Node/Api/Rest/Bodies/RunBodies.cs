@@ -55,6 +55,9 @@ internal abstract record RunAnswerBody
     [Described("In a dry run that does not fit into one transaction, the steps that it would take.")]
     public RunStepsBody? Steps { get; private set; }
 
+    [Described("In a dry run that a folder's size limit would refuse, the reason, for people.")]
+    public string? FolderFull { get; private set; }
+
     [Described("In a dry run, the folders that it would change.")]
     public IEnumerable<RunFolderBody>? Folders { get; private set; }
 
@@ -70,7 +73,7 @@ internal abstract record RunAnswerBody
 
     /// <summary>Returns a copy of the answer to a dry run, with what it would write.</summary>
     public static T OfDryRun<T>(T answer, BulkPlan plan, StepForecast steps)
-        where T : RunAnswerBody => answer with { Steps = RunStepsBody.Of(steps), Folders = RunFolderBody.Of(plan) };
+        where T : RunAnswerBody => answer with { Steps = RunStepsBody.Of(steps), FolderFull = steps.FullFolder, Folders = RunFolderBody.Of(plan) };
 }
 
 internal enum FolderAction

@@ -114,9 +114,11 @@ internal sealed class BulkCall(RunService runs, ValueHistory history, RestCall c
             };
         }
 
+        // The dry run of a prune reviews a change for a later writer, and its caller may read the whole folder.
+        BulkPlan forecast = answer is ImportResultBody { Differs: not null } ? result.Plan.AsPermitted() : result.Plan;
         await JsonResponse.WriteAsync(
             call.Http,
-            result.Run is { } run ? RunAnswerBody.OfRun(answer, run) : RunAnswerBody.OfDryRun(answer, result.Plan, runs.Forecast(result.Plan)));
+            result.Run is { } run ? RunAnswerBody.OfRun(answer, run) : RunAnswerBody.OfDryRun(answer, result.Plan, runs.Forecast(forecast)));
     }
 
     private static string? ReadChoice(RestCall call, RestParameter parameter) => call.Query.GetText(parameter.Name) switch
