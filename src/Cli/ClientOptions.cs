@@ -1,3 +1,5 @@
+using WebEtcd.Shared.Values;
+
 namespace WebEtcd.Cli;
 
 /// <summary>The options of a command that connects to members. All such commands have the same flags for endpoints, users and certificates.</summary>
@@ -7,10 +9,18 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
     : CommandOptions<T>(command, usage, [.. flags, .. CommonFlags(defaultEndpoint).Select(flag => WithoutNames(flag, flags))])
     where T : ClientOptions<T>
 {
+    /// <summary>For the help text of a command that reads variables.</summary>
+    protected const string VariablesHelp = """
+        Without their flags, the connection settings come from WEBETCD_ENDPOINTS, WEBETCD_CACERT, WEBETCD_CERT, WEBETCD_KEY_FILE,
+        and WEBETCD_TOKEN or WEBETCD_LOGIN.
+        """;
+
+    private const string EndpointsVariable = "WEBETCD_ENDPOINTS";
+
     private IReadOnlyList<string>? _endpoints;
 
     /// <summary>At least one. As in etcdctl, a flag for TLS makes https the default scheme.</summary>
-    public IReadOnlyList<Uri> Members => [.. (_endpoints ?? [defaultEndpoint]).Select(text => EndpointText.Parse(text, usesTls: Tls != new ClientTls())!)];
+    public IReadOnlyList<Uri> Members => UrlsOf(_endpoints ?? [defaultEndpoint], Tls);
 
     /// <summary>False if <see cref="Members"/> is only the default.</summary>
     public bool HasEndpoints => _endpoints is not null;
@@ -20,6 +30,15 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
     /// <summary>The user's name, or <c>name:password</c>; null to call without a user.</summary>
     public string? Login { get; protected set; }
 
+    /// <summary>A named token; null if there is none. With a token, <see cref="Login"/> is null.</summary>
+    public string? Token { get; private set; }
+
+    /// <summary>The connection flags that were given, without a password, for a printed command. It reads the variables again.</summary>
+    public IReadOnlyList<string> GivenFlags { get; private set; } = [];
+
+    /// <summary>Reads a variable; null if the command ignores the connection variables. It is read after the flags are set.</summary>
+    protected virtual Func<string, string?>? Variables => null;
+
     /// <summary>The value of --password, until it is part of <see cref="Login"/>.</summary>
     protected string? Password { get; private set; }
 
@@ -28,6 +47,13 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
     {
         ReadArguments(args, operands);
         ResolveSharedNames();
+        string? endpoints = _endpoints is null ? null : string.Join(',', _endpoints.Select(WithoutUser));
+        GivenFlags = [.. FlagOf("endpoints", endpoints), .. AccessFlags(Login?.Split(':')[0])];
+        if (Variables is { } variables)
+        {
+            ReadVariables(variables);
+        }
+
         if (Tls.CertificateFile is null != Tls.KeyFile is null)
         {
             Errors.Add("--cert and --key-file go together.");
@@ -60,6 +86,64 @@ internal abstract class ClientOptions<T>(string command, string usage, IReadOnly
     protected virtual void ResolveSharedNames()
     {
     }
+
+    private void ReadVariables(Func<string, string?> variables)
+    {
+        // The secret of a CI system often ends with a line break, and a missing one is empty.
+        string? Read(string name) => variables(name)?.Trim('\r', '\n') is { Length: > 0 } value ? value : null;
+
+        IReadOnlyList<string>? listed = ReadEndpoints(variables(EndpointsVariable));
+        _endpoints ??= listed is [] ? null : listed;
+        Tls = Tls with { AuthorityFile = Tls.AuthorityFile ?? Read("WEBETCD_CACERT") };
+        ClientTls tls = Tls with
+        {
+            CertificateFile = Tls.CertificateFile ?? Read("WEBETCD_CERT"),
+            KeyFile = Tls.KeyFile ?? Read("WEBETCD_KEY_FILE"),
+        };
+        string? token = Login is null && Password is null ? Read("WEBETCD_TOKEN") : null;
+        string? login = Login ?? (token is null ? Read("WEBETCD_LOGIN") : null);
+        if (token is not null && token.AsSpan().ContainsAnyExceptInRange('!', '~'))
+        {
+            Errors.Add("WEBETCD_TOKEN is not a token: it has a space or another character that tokens lack.");
+        }
+
+        // The credentials of one cluster must not reach another.
+        if (listed is null || _endpoints is null || !UrlText.Of(UrlsOf(_endpoints, tls)).Except(UrlText.Of(UrlsOf(listed, tls))).Any())
+        {
+            (Tls, Token, Login) = (tls, token, login);
+        }
+        else if ((tls, token, login) != (Tls, null, Login))
+        {
+            Warnings.Add($"The credentials of the variables are not used, because {EndpointsVariable} does not list all of --endpoints.");
+        }
+    }
+
+    /// <summary>Returns null if the variable is not set. An empty or invalid one lists nothing, and must not select the default.</summary>
+    private IReadOnlyList<string>? ReadEndpoints(string? text)
+    {
+        try
+        {
+            return text is null ? null : ParseEndpoints(text);
+        }
+        catch (FlagFormatException error)
+        {
+            if (_endpoints is null)
+            {
+                Errors.Add($"{EndpointsVariable} {error.Message}.");
+            }
+
+            return [];
+        }
+    }
+
+    private static Uri[] UrlsOf(IEnumerable<string> endpoints, ClientTls tls) =>
+        [.. endpoints.Select(text => EndpointText.Parse(text, usesTls: tls != new ClientTls())!)];
+
+    /// <summary>Requests do not use the name and password of a URL.</summary>
+    private static string WithoutUser(string endpoint) =>
+        EndpointText.Parse(endpoint, usesTls: false) is { UserInfo.Length: > 0 }
+            ? endpoint[..(endpoint.IndexOf("://", StringComparison.Ordinal) is >= 0 and int end ? end + 3 : 0)] + endpoint.Split('@')[^1]
+            : endpoint;
 
     private static string[] FlagOf(string name, string? value) => value is null ? [] : [$"--{name}={value}"];
 

@@ -20,7 +20,7 @@ internal interface IMemberRoutes : IDisposable
 }
 
 /// <summary>Reads the copies of members over their REST API, and the files that the flags of <c>doctor</c> name.</summary>
-/// <param name="login">Name and password, separated by a colon.</param>
+/// <param name="login">Name and password, separated by a colon, or the token of the options.</param>
 internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopyReader? readLocal) : ICopyReader
 {
     /// <summary>A bucket may have many thousands of files to list.</summary>

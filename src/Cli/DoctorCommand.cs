@@ -17,16 +17,17 @@ internal static class DoctorCommand
 
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(3);
 
-    public static async Task<int> RunAsync(string[] args, TextWriter output, TextWriter errors, LocalCopyReader? readLocal = null)
+    public static async Task<int> RunAsync(
+        string[] args, TextWriter output, TextWriter errors, LocalCopyReader? readLocal = null, Func<string, string?>? variables = null)
     {
-        var options = DoctorOptions.Parse(args);
+        var options = DoctorOptions.Parse(args, variables);
         if (await options.PrintHelpOrErrorsAsync(output, errors) is { } exitCode)
         {
             return exitCode;
         }
 
         // Asks the user for the password once for all members, before the timeout of the first request starts.
-        string? login = MemberRemote.WithPassword(options.Login);
+        string? login = options.Token ?? MemberRemote.WithPassword(options.Login);
         IReadOnlyList<Uri> endpoints = options.Copies.NamesFiles && !options.HasEndpoints ? [] : options.Members;
         Visit[] visits = await Task.WhenAll(endpoints.Select((url, place) =>
             VisitAsync(new MemberAddress(url), options, login, place == 0 ? options.BundleFile : null)));
@@ -180,12 +181,13 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
     };
 
     /// <summary>Sends the password with the request, since a member without a quorum issues no token.</summary>
-    /// <param name="login">Name and password, separated by a colon. It also holds for later requests.</param>
+    /// <param name="login">Name and password, separated by a colon, or the token of the options. It also holds for later requests.</param>
     public async Task<JsonElement> ReadAsync(string route, string? login, CancellationToken cancellation)
     {
         if (login is not null)
         {
-            SendPassword(login);
+            Action<string> send = options.Token is null ? SendPassword : SendToken;
+            send(login);
         }
 
         using HttpResponseMessage response = await Http.GetAsync(new Uri($"{RestRoot}/{route}", UriKind.Relative), cancellation);
@@ -214,12 +216,13 @@ internal sealed class DoctorRemote(Uri endpoint, DoctorOptions options) : Member
 
 internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", Usage, Flags)
 {
-    private const string Usage = """
+    private const string Usage = $"""
         Usage: webetcd doctor [flags]
         Lists the problems that members find in the cluster and in themselves, and how to solve them.
         If there is a problem, it asks the other members too. For disaster recovery, it compares their data and prints one plan.
         Ends with what was checked and what could not be. Several endpoints must form one cluster.
         Exit codes: 0 no problems, 1 problems, 2 bad arguments.
+        {VariablesHelp} With --data-dir or --backup-dir, these variables are ignored.
         """;
 
     private static readonly Flag<DoctorOptions>[] Flags =
@@ -228,16 +231,21 @@ internal sealed class DoctorOptions() : ClientOptions<DoctorOptions>("doctor", U
         .. CopyFlags.Of<DoctorOptions>(o => o.Copies),
     ];
 
+    private Func<string, string?>? _variables;
+
     public CopyFlags Copies { get; } = new();
 
     public string? BundleFile { get; private set; }
 
     /// <summary>With these flags, etcdctl reaches the members as this command does. It asks for the password.</summary>
-    public IReadOnlyList<string> EtcdctlFlags => AccessFlags(Login is null ? null : "root");
+    public IReadOnlyList<string> EtcdctlFlags => AccessFlags((Login ?? Token) is null ? null : "root");
 
-    public static DoctorOptions Parse(string[] args)
+    /// <summary>Files are named after a disaster, when the variables may describe another cluster.</summary>
+    protected override Func<string, string?>? Variables => Copies.NamesFiles ? null : _variables;
+
+    public static DoctorOptions Parse(string[] args, Func<string, string?>? variables = null)
     {
-        var options = new DoctorOptions();
+        var options = new DoctorOptions { _variables = variables };
         options.ReadClientArguments(args);
         return options;
     }

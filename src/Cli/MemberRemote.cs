@@ -26,6 +26,9 @@ internal class MemberRemote : IDisposable
         Http.DefaultRequestHeaders.UserAgent.ParseAdd(userAgent);
     }
 
+    /// <summary>Whether the requests carry the token of a login, which can expire.</summary>
+    public bool HasLoginToken { get; private set; }
+
     protected HttpClient Http { get; }
 
     /// <summary>Returns a login with its password. Asks the user for a missing password.</summary>
@@ -54,7 +57,8 @@ internal class MemberRemote : IDisposable
         }
 
         JsonElement answer = await ReadJsonAsync(response, cancellation);
-        Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", answer.GetProperty("token").GetString());
+        SendToken(answer.GetProperty("token").ToString());
+        HasLoginToken = true;
     }
 
     public void Dispose()
@@ -65,28 +69,34 @@ internal class MemberRemote : IDisposable
 
     protected virtual void Dispose(bool disposing) => Http.Dispose();
 
+    /// <summary>Sends a token with all later requests.</summary>
+    protected void SendToken(string token) => Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
+
     /// <summary>Sends name and password with all later requests, instead of a token.</summary>
     protected void SendPassword(string login) =>
         Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(login)));
 
     protected static async Task<JsonElement> ReadJsonAsync(HttpResponseMessage response, CancellationToken cancellation)
     {
-        string text = await response.Content.ReadAsStringAsync(cancellation);
+        byte[] body = await response.Content.ReadAsByteArrayAsync(cancellation);
         if (response.IsSuccessStatusCode)
         {
-            return JsonElement.Parse(text);
+            return JsonElement.Parse(body);
         }
 
         if (response.StatusCode == System.Net.HttpStatusCode.Unauthorized && response.RequestMessage?.Headers.Authorization is null)
         {
-            throw new HttpRequestException("authentication is on: add --user NAME", null, response.StatusCode);
+            // Every command has this name of the flag. In changes, --user is a filter.
+            throw new HttpRequestException("authentication is on: add --login NAME", null, response.StatusCode);
         }
 
-        string reason = text.StartsWith('{') ? DetailOf(JsonElement.Parse(text)) : $"the member answers {(int)response.StatusCode}; is it a WebEtcd of this release?";
-        throw new HttpRequestException(reason, null, response.StatusCode);
+        throw body is [(byte)'{', ..]
+            ? new RefusalException(JsonElement.Parse(body), response.StatusCode)
+            : new HttpRequestException(
+                $"the member answers {(int)response.StatusCode}; is it a WebEtcd of this release?", null, response.StatusCode);
     }
 
-    protected static string DetailOf(JsonElement problem) =>
+    public static string DetailOf(JsonElement problem) =>
         problem.TryGetProperty("detail", out JsonElement detail) || problem.TryGetProperty("message", out detail) ? detail.ToString() : problem.ToString();
 
     /// <summary>Reads a password without showing it; from a pipe, the first line.</summary>
@@ -108,6 +118,15 @@ internal class MemberRemote : IDisposable
         Console.Error.WriteLine();
         return password.ToString();
     }
+}
+
+/// <summary>An error that a member has explained in JSON.</summary>
+internal sealed class RefusalException(JsonElement problem, System.Net.HttpStatusCode status)
+    : HttpRequestException(MemberRemote.DetailOf(problem), null, status)
+{
+    public JsonElement Problem => problem;
+
+    public string Code => problem.TextOf("code");
 }
 
 /// <summary>TLS files of the commands that connect to members.</summary>

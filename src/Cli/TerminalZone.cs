@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using WebEtcd.Shared.Values;
 
@@ -34,6 +35,19 @@ internal static partial class TerminalZone
 
         DateTimeOffset[] MomentsAt(TimeSpan offset) => TimeText.FindMoments(text, now.ToOffset(offset));
     }
+
+    /// <summary>Parses the time of a flag.</summary>
+    /// <exception cref="FlagFormatException">The text is no time, or depends on a zone that is unknown.</exception>
+    public static DateTimeOffset Parse(string text, DateTimeOffset now, TimeZoneInfo? zone, string? unknownZone)
+    {
+        RequireKnown(text, now, unknownZone);
+        return TimeText.TryParse(text, now, out DateTimeOffset time, zone)
+            ? time
+            : throw new FlagFormatException($"must be a time: {TimeText.Advise(text, now, zone)}");
+    }
+
+    /// <summary>The REST API does not know the terminal's zone, so it gets times in UTC.</summary>
+    public static string ToParameter(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>The runtime names a zone file after its content, so one for UTC looks like the fallback.</summary>
     private static bool IsZoneFile(string path)

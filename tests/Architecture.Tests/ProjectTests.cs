@@ -16,7 +16,7 @@ public sealed class ProjectTests
         ["src/Dashboard/Dashboard.csproj"] = ["Logic", "Shared"],
         ["src/Http2/Http2.csproj"] = [],
         ["src/Peers/Peers.csproj"] = ["Raft", "Shared"],
-        ["src/Cli/Cli.csproj"] = ["Shared"],
+        ["src/Cli/Cli.csproj"] = ["Logic", "Shared"],
         ["src/Node/Node.csproj"] = ["Cli", "Dashboard", "Http2", "Logic", "Peers", "Raft", "Shared", "StateMachine", "Storage"],
         ["src/Client/Client.csproj"] = [],
         ["src/Client.Aspire/Client.Aspire.csproj"] = [],

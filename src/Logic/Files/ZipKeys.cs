@@ -12,8 +12,9 @@ namespace WebEtcd.Logic.Files;
 /// <summary>One file in a zip for each key. Keys that are not valid file names are numbered files in a folder of their own, with a list of their names.</summary>
 internal static class ZipKeys
 {
+    public const string NamesFile = NumberedFolder + "names.json";
+
     private const string NumberedFolder = "_keys/";
-    private const string NamesFile = NumberedFolder + "names.json";
     private const string InnerNamesFile = "/" + NamesFile;
 
     // The upper half of an entry's attributes is its Unix mode.
@@ -67,7 +68,7 @@ internal static class ZipKeys
             KeyFile file = new(mostBytes) { IsRelative = zip.Comment == KeyFiles.RelativeMark };
             (string Path, ZipArchiveEntry Entry)[] files = FilesOf(zip);
             string?[] numbered = Array.Find(files, static found => found.Path == NamesFile).Entry is { } names
-                ? JsonSerializer.Deserialize(ReadEntry(names, mostBytes), ZipNamesJson.Default.StringArray) ?? []
+                ? ParseNames(ReadEntry(names, mostBytes))
                 : [];
             foreach ((string path, ZipArchiveEntry entry) in files.Where(static found => found.Path != NamesFile))
             {
@@ -82,6 +83,15 @@ internal static class ZipKeys
         }
     }
 
+    /// <summary>Whether an operating system has added the file with these parts of a path. It gives no key.</summary>
+    public static bool IsLitter(string[] parts) => parts is ["__MACOSX", _, ..] || SystemFiles.Contains(parts[^1]);
+
+    /// <summary>Whether only an export has a file with this path.</summary>
+    public static bool IsOfExport(string path) => path == NamesFile || path.StartsWith(RootFolder + "/", StringComparison.Ordinal);
+
+    /// <exception cref="JsonException">The content is not that of <see cref="NamesFile"/>.</exception>
+    public static string?[] ParseNames(byte[] content) => JsonSerializer.Deserialize(content, ZipNamesJson.Default.StringArray) ?? [];
+
     /// <summary>Lists the files by the paths that they had before a program packed them in its own way.</summary>
     private static (string Path, ZipArchiveEntry Entry)[] FilesOf(ZipArchive zip)
     {
@@ -91,7 +101,7 @@ internal static class ZipKeys
             // Some Windows programs write backslashes.
             string[] parts = [.. entry.FullName.Split('/', '\\').Where(static part => part != ".")];
             string path = string.Join('/', parts);
-            if (parts is [] or [.., ""] or ["__MACOSX", _, ..] || SystemFiles.Contains(parts[^1]))
+            if (parts is [] or [.., ""] || IsLitter(parts))
             {
                 continue;
             }
@@ -122,7 +132,8 @@ internal static class ZipKeys
             : [.. files.Select(file => (file.Path[top.Length..], file.Entry))];
     }
 
-    private static byte[] KeyOf(string path, string?[] numbered)
+    /// <exception cref="InvalidDataException">The file is numbered, but has no name.</exception>
+    public static byte[] KeyOf(string path, string?[] numbered)
     {
         if (path.StartsWith(NumberedFolder, StringComparison.Ordinal) && path[NumberedFolder.Length..] is var digits && digits.All(char.IsAsciiDigit))
         {

@@ -289,18 +289,12 @@ internal static class FlagHelp
     public static string Write()
     {
         StringBuilder text = new();
-        text.Append("""
+        text.Append($"""
             Usage: webetcd [flags]
-                   webetcd console [--help]
-                   webetcd playground [--help]
-                   webetcd snapshot restore|status|list|download [--help]
-                   webetcd tls init|browser|client|list|withdraw|status|rotate [--help]
-                   webetcd changes [--help]
-                   webetcd take-over [--help]
-                   webetcd doctor [--help]
-                   webetcd health [--help]
-                   webetcd notify-test [--help]
                    webetcd --config-file path
+                   webetcd COMMAND [--help]
+
+            {CommandList.Table}
 
             Each flag is also an environment variable: --data-dir is ETCD_DATA_DIR. Flags take precedence over variables, and
             these over the WebEtcd section of appsettings.json. A YAML file with flag names as keys, given with --config-file,

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Cli;
+using WebEtcd.Cli.Folders;
 using WebEtcd.Node.Options;
 
 namespace WebEtcd.Node.Tests.Options;
@@ -312,9 +313,10 @@ public sealed class NodeOptionsParserTests
         const string Suffix = "Command";
         string[] commands = [.. typeof(NodeOptions).Assembly.GetTypes().Concat(typeof(DoctorCommand).Assembly.GetTypes())
             .Where(type => type.Name.EndsWith(Suffix, StringComparison.Ordinal))
-            .Select(type => JsonNamingPolicy.KebabCaseLower.ConvertName(type.Name[..^Suffix.Length]))];
+            .SelectMany(type => type == typeof(FolderCommand) ? Enum.GetNames<FolderAction>() : [type.Name[..^Suffix.Length]])
+            .Select(JsonNamingPolicy.KebabCaseLower.ConvertName)];
         Assert.Contains("doctor", commands);
-        Assert.All(commands, command => Assert.Contains($"webetcd {command} ", NodeOptionsResult.HelpText, StringComparison.Ordinal));
+        Assert.All(commands, command => Assert.Contains($"\n  {command} ", NodeOptionsResult.HelpText, StringComparison.Ordinal));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -14,6 +15,7 @@ using WebEtcd.Node.Tests.Runs;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Rest;
 
@@ -236,8 +238,9 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
         using StringWriter output = new();
         using StringWriter errors = new();
         string[] arguments = ["--endpoints", member.App.Urls.Single(), "--login", $"{user}:rpw", .. flags.Split(' ')];
+        Terminal terminal = new(output, errors) { Limits = new WaitLimits { Probe = Patience.Long, Outage = 2 * Patience.Long } };
 
-        Assert.Equal(exitCode, await ChangesCommand.RunAsync(arguments, output, errors, Cancellation));
+        Assert.Equal(exitCode, await ChangesCommand.RunAsync(arguments, terminal, Cancellation));
 
         Assert.DoesNotContain("webetcd changes", output.ToString(), StringComparison.Ordinal);
         Assert.Equal(remark is null ? 0 : 1, errors.ToString().Count(static letter => letter == '\n'));
@@ -310,6 +313,9 @@ public sealed class OmissionTests(OmissionTests.Member member) : IClassFixture<O
             builder.WebHost.ConfigureKestrel(static kestrel => kestrel.Listen(IPAddress.Loopback, 0));
             builder.Services.AddRestApiOf(_node);
             App = builder.Build();
+
+            // The command asks for the cluster's ID, and this member has no observer.
+            App.Use((http, next) => http.Request.Path == "/api/v1/cluster" ? http.Response.WriteAsync("""{"clusterId":"1"}""") : next(http));
             App.UseUndecodedPaths();
             App.UseRestApi();
             await App.StartAsync();

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Cli;
 using WebEtcd.Shared.Errors;
+using WebEtcd.Testing;
 
 namespace WebEtcd.Node.Tests.Security;
 
@@ -13,7 +14,7 @@ namespace WebEtcd.Node.Tests.Security;
 public sealed class ChangesLoginTests : IDisposable
 {
     private const string Changes = """
-        {"revision":5,"changes":[
+        {"clusterId":"1","revision":5,"changes":[
           {"revision":5,"kind":"update","key":"other","user":"ann"},
           {"revision":4,"kind":"update","key":"newest","user":"system:node:n1"},
           {"revision":3,"kind":"update","key":"anonymous"},
@@ -51,8 +52,9 @@ public sealed class ChangesLoginTests : IDisposable
         using StringWriter output = new();
         using StringWriter errors = new();
         string[] arguments = ["--endpoints", app.Urls.Single(), "--user", user, "--limit=1", .. hasCertificate ? CreateCertificate() : []];
+        Terminal terminal = new(output, errors) { Limits = new WaitLimits { Probe = Patience.Long, Outage = 2 * Patience.Long } };
 
-        int exitCode = await ChangesCommand.RunAsync(arguments, output, errors, cancellation);
+        int exitCode = await ChangesCommand.RunAsync(arguments, terminal, cancellation);
 
         string[] lines = output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.Equal(isFilter ? (0, 1) : (1, 0), (exitCode, lines.Length));

@@ -25,32 +25,49 @@ public sealed class GuideTests
     [Fact]
     public Task A_folder_is_kept_in_git() => FollowAsync(
         "docs/git.md",
+        "export WEBETCD_ENDPOINTS=",
         """
+        export WEBETCD_ENDPOINTS=https://localhost:1,https://localhost:2379 WEBETCD_CACERT=$PWD/ca.crt
+        API=https://localhost:2379/api/v1 ROOT=$LOGIN
         git init --quiet && git config user.name a && git config user.email a@example.org
-        root 'watch/config/shop/?prefix' > events &
-        until test -s events; do sleep 0.1; done
         """,
         """
-        # A hotfix after the plan stops the apply, and broken JSON stops the plan.
-        plan > /dev/null && root keys/config/shop/db.json -X PUT -d '{"host": "hotfix"}' || exit 1
-        cp applied-plan.json last-success.json
-        apply 2> errors && exit 1
-        cmp applied-plan.json last-success.json && ! wait_for_watchers 1 || exit 1
-        grep '"code":"changed"' errors && root keys/config/shop/db.json | grep hotfix || exit 1
+        exits() { code=$1; shift; echo "webetcd $*"; webetcd "$@" > printed 2> errors; [ $? = $code ] || exit 1; }
+        says() { grep --quiet --fixed-strings -- "$1" printed errors || exit 1; }
+        folder=config/production/
 
-        # An apply that is repeated, as after a lost answer, still waits for the watchers.
-        plan && apply && apply && rm -f watchers.json && wait_for_watchers 1 && test -s watchers.json || exit 1
-        check_drift && plan && apply && wait_for_watchers 1 || exit 1
+        # The calls with curl have made the folder equal to the checkout.
+        exits 0 diff production $folder
+        exits 0 changes --prefix $folder --diff --note 'Move to db2'; says '+  "host": "db2",'; says ' ci '
 
-        # A commit after the plan stops the apply, and a compaction after it does not stop the wait.
-        echo Open > shop/banner.txt && git add shop && git commit --quiet -m Open && ! apply && plan && apply || exit 1
-        echo Closed > shop/banner.txt && git commit --quiet --all -m Closed && plan || exit 1
-        root keys/other -X PUT -d 1 && etcdctl --user $LOGIN compact "$(root keys/other -X PUT -d 2 | jq .revision)" || exit 1
-        apply && wait_for_watchers 1 || exit 1
+        # The token of one environment cannot touch the other, and the files of one do not silently replace the keys of the other.
+        WEBETCD_TOKEN=$STAGING_TOKEN exits 1 apply production $folder --yes
+        mkdir other && echo 1 > other/x && git add other
+        WEBETCD_TOKEN=$REVIEW_TOKEN exits 3 diff other $folder; says "delete ${folder}db.json"; says --replace-all
 
-        echo '{"host": ' > shop/db.json && git commit --quiet --all -m Broken
-        plan > printed && exit 1
-        grep 'update config/shop/db.json, invalid json' printed
+        # A hotfix after the review stops the apply.
+        echo '{"host": "db3", "password": "sesame"}' > production/db.json
+        exits 1 diff production $folder; ! grep sesame printed || exit 1
+        reviewed=$(tail -n 1 printed | sed 's/.* //')
+        root keys/${folder}db.json -X PUT -d '{"host": "hotfix"}' || exit 1
+        exits 1 apply production $folder --yes --unchanged-since $reviewed; says 'Keys have changed'; says 'Nothing was written.'
+
+        # The read-only token sees each refusal of an apply.
+        echo '{"host": ' > production/db.json
+        WEBETCD_TOKEN=$REVIEW_TOKEN exits 3 diff production $folder; says 'db.json (invalid json)'
+        WEBETCD_TOKEN=$REVIEW_TOKEN exits 1 diff production $folder --invalid keep; says '1 kept although different'
+        git restore production && root "keys/${folder}db.json?ttl=3600" -T production/db.json || exit 1
+        WEBETCD_TOKEN=$REVIEW_TOKEN exits 3 diff production $folder; says --remove-leases
+        exits 0 apply production $folder --yes --remove-leases
+        exits 0 diff production $folder
+        seq 1000 > production/large && root limits/$folder -X PUT -d '{"maxBytes":"1KiB"}' || exit 1
+        WEBETCD_TOKEN=$REVIEW_TOKEN exits 3 diff production $folder; says limit
+        rm production/large
+
+        # The rollback of the first apply empties the folder, but only with its flag.
+        exits 1 rollback $folder --to 2 --yes; says --replace-all
+        exits 0 rollback $folder --to 2 --replace-all --yes
+        root "keys/$folder?prefix" | grep '"count":0'
         """);
 
     [Fact]
@@ -60,6 +77,7 @@ public sealed class GuideTests
         Assert.SkipUnless(folders.Any(folder => File.Exists(Path.Combine(folder, "prometheus"))), "needs prometheus on the PATH");
         return FollowAsync(
             "docs/discovery.md",
+            "export ENDPOINTS=",
             """
             mkdir site && touch site/health
             /usr/bin/python3 -m http.server --bind 127.0.0.1 --directory site 8080 > /dev/null 2>&1 &
@@ -80,10 +98,10 @@ public sealed class GuideTests
             """);
     }
 
-    private static Task FollowAsync(string page, string before, string after)
+    private static Task FollowAsync(string page, string skippedStart, string before, string after)
     {
         Assert.SkipWhen(ServerProgram.TargetIsEtcd, "the guides are about WebEtcd");
-        string guide = DocumentWalk.ScriptOf(SolutionFolder.Path, page, skippedStart: "export ENDPOINTS=");
+        string guide = DocumentWalk.ScriptOf(SolutionFolder.Path, page, skippedStart);
         return IsolatedShell.RunAsync($"{CommandStep.ExportTimeLimits}{Cluster}{before}\n{guide}\n{after}", Deadline);
     }
 }
