@@ -99,13 +99,24 @@ public sealed record Election(
     /// <summary>The time that pages give: when the leader was elected, or without one, <see cref="Zero"/>.</summary>
     public DateTimeOffset At => After?.From ?? Zero;
 
+    /// <summary>The <see cref="Gap"/>, or for a handover the time from its start, because a leader accepts no writes while it hands over.</summary>
+    public TimeSpan? WriteWait =>
+        Events.LastOrDefault(item => item.Kind is ClusterEventKind.TransferStarted or ClusterEventKind.TransferAborted && item.At <= At)
+            is { Kind: ClusterEventKind.TransferStarted } start && !(Gap > At - start.At)
+            ? At - start.At
+            : Gap;
+
     /// <summary>From the winner's last pre-vote to its election, without the earlier rounds that found no quorum; null if unknown.</summary>
     public TimeSpan? VotingTime
     {
         get
         {
             VoteRound[] winners = [.. Rounds.Where(round => round.Candidate == After?.Leader && round.Term == After.Term)];
-            VoteRound? first = winners.LastOrDefault(round => round is { IsPreVote: true, Outcome: RoundOutcome.Won }) ?? winners.LastOrDefault();
+            VoteRound? vote = winners.LastOrDefault();
+            VoteRound? preVote = winners.LastOrDefault(round => round is { IsPreVote: true, Outcome: RoundOutcome.Won });
+
+            // A candidate records only some of its repeated rounds. One that began more than its election timeout ago is not the one that won.
+            VoteRound? first = vote?.StartedAt - preVote?.StartedAt <= preVote?.Start?.Duration ? preVote : vote;
             return first?.StartedAt < At ? At - first.StartedAt : null;
         }
     }

@@ -90,7 +90,7 @@ internal sealed class LoadFindings(WriteHistory history, long quotaBytes, TimePr
             return null;
         }
 
-        string disarm = finding.Code == FindingCodes.NoSpace ? " Then run etcdctl alarm disarm." : "";
+        string disarm = finding.Code == FindingCodes.NoSpace ? $" {SpaceAdvice.Disarm}" : "";
         return finding with
         {
             Cause = $"{finding.Cause} {Units.Count(leases.Count)} leases take {LoadText.Share(leaseBytes, quotaBytes)} of the quota.",

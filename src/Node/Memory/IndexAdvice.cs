@@ -8,7 +8,7 @@ internal sealed record IndexAdvice(string Cause, string Remedy)
 {
     private const string LargerLimit = "restart the members with a larger memory limit";
 
-    public static IndexAdvice Keys { get; } = new("Current keys take the largest part.", $"{SpaceAdvice.FreeSpace}, or {LargerLimit}.");
+    public static IndexAdvice Keys { get; } = new("Current keys take the largest part.", $"{SpaceAdvice.DeleteKeys}, or {LargerLimit}.");
 
     public static IndexAdvice History { get; } = new(
         "Old versions and deleted keys take the largest part.",

@@ -57,6 +57,13 @@ internal sealed partial class NodeEvents(ulong memberId, ConsensusState state, T
     public void CheckpointTaken(ulong appliedIndex, TimeSpan took) =>
         Add(ClusterEventKind.CheckpointTaken, $"Snapshot at index {appliedIndex} saved in {took.TotalMilliseconds:0} ms");
 
+    /// <summary>A member counts as unreachable only after several failed requests, so the event has the time since its last answer.</summary>
+    public void PeerUnreachable(MemberView lastView) =>
+        Add(new ClusterEvent(0, 0, default, state.Term, ClusterEventKind.PeerUnreachable, lastView.MemberId, $"{lastView.NameOrId()} does not answer")
+        {
+            Duration = time.GetUtcNow() - lastView.ObservedAt,
+        });
+
     public void SlowSync(TimeSpan took) =>
         Add(new ClusterEvent(0, 0, default, state.Term, ClusterEventKind.SlowSync, 0, $"A sync of the WAL took {took.TotalMilliseconds:0} ms")
         {

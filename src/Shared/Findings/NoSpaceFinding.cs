@@ -1,4 +1,5 @@
 using WebEtcd.Shared.Observation;
+using WebEtcd.Shared.Values;
 
 namespace WebEtcd.Shared.Findings;
 
@@ -24,7 +25,7 @@ internal static class NoSpaceFinding
     {
         // etcdctl ends all alarms, also a fence and an alarm for damage.
         string end = view.Alarms.All(StorageChecks.IsNoSpace)
-            ? "end the alarm on the Storage page, or with etcdctl alarm disarm"
+            ? SpaceAdvice.EndAlarm
             : "end this alarm on the Storage page, which leaves the other alarms active";
         if (Answering(static member => member.Storage.StoreWrittenBytes >= StorageView.RefusedFromWrittenBytes) is { } exhausted)
         {
@@ -36,7 +37,7 @@ internal static class NoSpaceFinding
             return Short(
                 SpaceShortage.QuotaOrDisk,
                 $"The disk of {full} is full.",
-                "Free space on that disk, or delete keys you do not need, compact and defragment. Writes then resume automatically.");
+                "Free space on that disk, or compact and defragment, if necessary after deleting keys. Writes then resume automatically.");
         }
 
         if (Answering(StorageChecks.IsNearQuota) is { } large)
@@ -60,12 +61,17 @@ internal static class NoSpaceFinding
                 $"Find out why there is no answer from {silent}. When all members have room, {end}.");
         }
 
+        // The size of the refused write is not known.
+        long? room = view.Members.Where(member => member.Store.QuotaBytes > 0).Min(member => (long?)member.Store.QuotaBytes - member.Store.SizeInUseBytes);
+        string limit = room is { } bytes
+            ? $" A write that needs more than the {Units.Bytes(bytes)} that are left of the quota raises it again. For such a write, free space first."
+            : "";
         return new Finding(
             FindingLevel.Error,
             FindingCodes.NoSpace,
             "There is room, but writes are still refused",
             $"Every member has room now. The NOSPACE alarm of {raisers} stays active until it is ended. {StillWorks}",
-            $"No space needs to be freed: {end}.")
+            $"To resume writes, {end}.{limit}")
         {
             Blames = Blame.Growth,
         };

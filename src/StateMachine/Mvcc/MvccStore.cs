@@ -164,6 +164,9 @@ public sealed class MvccStore : IEventHistory
     /// </summary>
     public HashKVResponse HashKv(long revision, CancellationToken cancellation = default) => Hasher.Hash(revision, cancellation);
 
+    /// <summary>Like <see cref="HashKv"/>, which for the revision of a compaction hashes the history before that compaction, as etcd does.</summary>
+    public HashKVResponse HashSinceCompaction(long revision, CancellationToken cancellation) => Hasher.HashSinceCompaction(revision, cancellation);
+
     /// <summary>
     /// Like <see cref="HashKv"/>, but always hashes the records that the last compaction kept, and all later records. Members compare this hash with each
     /// other. In a large store, it reads only some of the values (<see cref="IRevisionStore.ScanChecksums"/>).

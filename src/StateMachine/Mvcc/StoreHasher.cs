@@ -55,6 +55,9 @@ internal sealed class StoreHasher(MvccStore store)
     /// <exception cref="OperationCanceledException">The hash is not needed any more.</exception>
     public HashKVResponse HashKept(long revision, CancellationToken cancellation = default) => HashKept(revision, Purpose.Comparison, cancellation);
 
+    /// <summary>Like <see cref="Hash"/>, but the revision of a compaction gives what revision 0 gave at that time.</summary>
+    public HashKVResponse HashSinceCompaction(long revision, CancellationToken cancellation) => HashKept(revision, Purpose.Client, cancellation);
+
     /// <summary>See <see cref="Following.SourceHash"/>. Returns null if this store lacks revisions that the hash covers.</summary>
     public uint? HashAsSource(long revision, long compacted, long raisedRevision, bool isOfCompaction, CancellationToken cancellation)
     {

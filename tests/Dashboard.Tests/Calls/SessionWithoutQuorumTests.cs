@@ -1,8 +1,11 @@
 using System.Security.Claims;
+using AngleSharp.Dom;
+using Bunit;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Pages.Storage;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -47,6 +50,15 @@ public sealed class SessionWithoutQuorumTests
         await pages.Get<IKeyValueService>().PutAsync(new PutRequest { Key = Key }, CallContext.None);
 
         Assert.Single(context.Store.All());
+    }
+
+    [Fact]
+    public async Task Defragment_is_refused_before_its_confirmation()
+    {
+        await using DashboardContext context = new();
+        SignIn(context, new Callers(), Token);
+        IElement button = context.Open<StoragePage>("/ui/storage").FindAll("button").Single(each => each.TextContent == "Defragment…");
+        Assert.Equal((true, PageServices.NoQuorum.Message), (button.HasAttribute("disabled"), button.GetAttribute("title")));
     }
 
     private static async Task AssertRefusedAsync(Func<Task> change) =>

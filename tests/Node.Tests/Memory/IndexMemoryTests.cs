@@ -50,7 +50,7 @@ public sealed class IndexMemoryTests : IAsyncLifetime
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
     [InlineData(false, "Compact the history")]
-    [InlineData(true, SpaceAdvice.FreeSpace)]
+    [InlineData(true, SpaceAdvice.DeleteKeys)]
     public async Task A_full_index_warns_and_raises_the_alarm_and_recovers(bool hasNewKeys, string remedy)
     {
         bool hasWarned = false;

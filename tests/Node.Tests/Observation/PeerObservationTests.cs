@@ -101,6 +101,7 @@ public sealed class PeerObservationTests : IDisposable
         Assert.Equal(
             [(ClusterEventKind.PeerUnreachable, 3UL, "n3 does not answer"), (ClusterEventKind.PeerReachable, 3UL, "n3 answers again")],
             _own.Events.Ring.After(0).Select(item => (item.Kind, item.OtherMemberId, item.Text)));
+        Assert.Equal(TimeSpan.FromSeconds(1), _own.Events.Ring.After(0)[0].Duration);
     }
 
     [Fact]

@@ -104,10 +104,27 @@ public sealed class SpaceTests
     public async Task Defragmentation_reports_the_freed_bytes()
     {
         await using AuthNode node = await StartAsync();
-        await PutAsync(node, 1, 1_000);
+        await PutAsync(node, 1, 10_000);
         await Upkeep(node).DefragmentAsync(new DefragmentRequest(), CallContext.None);
         ClusterEvent done = Assert.Single(node.Runtime.Events.Ring.After(0), item => item.Kind == ClusterEventKind.Defragmented);
-        Assert.Matches("^Defragmentation freed [0-9]+ bytes; the store now has [0-9]+ bytes, [0-9]+ of them in use$", done.Text);
+        Assert.Matches(@"^Defragmentation freed \S+\s\w+; the store now has \S+\s\w+, with [0-9.]+\s[KM]iB in use$", done.Text);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task For_a_page_the_revision_of_a_compaction_has_the_hash_that_revision_0_had(bool isFromPage)
+    {
+        await using AuthNode node = await StartAsync();
+        CallContext call = new() { IsFromPage = isFromPage };
+        await PutAsync(node, 1, 10);
+        await PutAsync(node, 1, 20);
+        await node.Keys.CompactAsync(new CompactionRequest { Revision = 3, Physical = true }, CallContext.None);
+        HashKVResponse latest = await Upkeep(node).HashKvAsync(new HashKVRequest(), call);
+        await PutAsync(node, 2, 10);
+
+        HashKVResponse exact = await Upkeep(node).HashKvAsync(new HashKVRequest { Revision = latest.HashRevision }, call);
+        Assert.Equal(isFromPage, exact.Hash == latest.Hash);
     }
 
     [Fact]

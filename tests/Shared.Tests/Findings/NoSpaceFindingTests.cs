@@ -61,5 +61,20 @@ public sealed class NoSpaceFindingTests
         Assert.DoesNotContain("etcdctl", Find(fenced).NextStep, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_advice_names_the_room_of_the_fullest_store_and_begins_with_old_versions()
+    {
+        Assert.Contains("more than the 300 KiB that are left", AdviceAt(700 << 10), StringComparison.Ordinal);
+        Assert.StartsWith("Compact and defragment", AdviceAt(900 << 10), StringComparison.Ordinal);
+
+        static string AdviceAt(long used) =>
+            Find(s_alarmed.With(3, member => member with { Store = member.Store with { SizeInUseBytes = used, QuotaBytes = 1000 << 10 } })).NextStep;
+    }
+
+    [Theory]
+    [InlineData($"Free space. {SpaceAdvice.Disarm}", "Free space. Then end the alarm.")]
+    [InlineData($"Then {SpaceAdvice.EndAlarm}.", "Then end the alarm.")]
+    public void Beside_the_button_the_advice_names_no_command(string advice, string shown) => Assert.Equal(shown, SpaceAdvice.BesideButton(advice));
+
     private static Finding Find(ClusterView view) => ClusterFindings.Of(view).Single(finding => finding.Code == FindingCodes.NoSpace);
 }

@@ -19,7 +19,7 @@ public sealed class ElectionStory(Func<ulong, string> nameOf, int voters)
     /// <returns>Null if the effect is unknown.</returns>
     public string? Ending(Election election) => election switch
     {
-        { Outcome: ElectionOutcome.Elected, Gap: { } gap } => $"Writes waited for {Units.Span(gap)}.",
+        { Outcome: ElectionOutcome.Elected, WriteWait: { } wait } => $"Writes waited for {Units.Span(wait)}.",
         { Outcome: ElectionOutcome.Refused, Before: { } term } when !(term.Until <= election.Until) =>
             $"{nameOf(term.Leader)} stayed leader in term {term.Term}. "
             + $"{CandidatesOf(election)} had lost contact with it, so requests there waited or failed.",

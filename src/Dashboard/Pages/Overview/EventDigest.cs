@@ -12,6 +12,9 @@ internal static class EventDigest
     /// <summary>If the pause between equal events is longer than this, they are two incidents.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
+    /// <summary>Slow syncs of several members share a line, which has one time, only if the last ones of each are this close.</summary>
+    private static readonly TimeSpan SameSlowness = TimeSpan.FromSeconds(10);
+
     // All pages get the same list until there is a new event, and each renders several times a second.
     private static readonly ConditionalWeakTable<IReadOnlyList<ClusterEvent>, Digest> Digests = [];
 
@@ -60,7 +63,28 @@ internal static class EventDigest
             group.Add(item);
         }
 
-        return groups.Select(group => group[0].IsMembership ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
+        return JoinSlowSyncs(groups)
+            .Select(group => group[0].IsMembership ? IncidentOf(view, group[..1]) with { Note = "" } : IncidentOf(view, group));
+    }
+
+    /// <summary>A busy machine or disk can slow several members at once.</summary>
+    private static IEnumerable<List<ClusterEvent>> JoinSlowSyncs(List<List<ClusterEvent>> groups)
+    {
+        ILookup<bool, List<ClusterEvent>> bySlowness = groups.ToLookup(group => group[0].Kind == ClusterEventKind.SlowSync);
+        List<List<ClusterEvent>> joined = [];
+        foreach (List<ClusterEvent> group in bySlowness[true].OrderByDescending(group => group[^1].At))
+        {
+            if (joined is [.., var newer] && newer[^1].At - group[^1].At <= SameSlowness)
+            {
+                newer.InsertRange(0, group);
+            }
+            else
+            {
+                joined.Add(group);
+            }
+        }
+
+        return bySlowness[false].Concat(joined);
     }
 
     /// <summary>A member's own report that it bootstraps or enters the cluster.</summary>
@@ -68,9 +92,6 @@ internal static class EventDigest
 
     private static Sameness SamenessOf(ClusterEvent item) => item switch
     {
-        // A busy machine or disk can slow several members at once.
-        { Kind: ClusterEventKind.SlowSync } => new(item.Kind, 0, 0, null),
-
         // Each says how much it has freed.
         { Kind: ClusterEventKind.Defragmented } => new(item.Kind, item.MemberId, 0, null, item.Text),
 
@@ -82,7 +103,7 @@ internal static class EventDigest
         _ => new(item.Kind, item.MemberId, item.OtherMemberId, item.Detail),
     };
 
-    /// <param name="group">Equal events, oldest first.</param>
+    /// <param name="group">Equal events, with the newest one last.</param>
     private static Incident IncidentOf(ClusterView view, List<ClusterEvent> group)
     {
         ClusterEvent item = group[^1];

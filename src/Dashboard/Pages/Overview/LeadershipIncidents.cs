@@ -145,7 +145,7 @@ internal sealed class LeadershipIncidents
         string? length = outage.Until - outage.From is { } span ? Units.Span(span) : null;
         return MemberNames.Sentence((outage, length) switch
         {
-            ({ HasStarted: true }, null) => $"{names} started",
+            ({ HasStarted: true }, null) => $"{names} {(together.TrueForAll(other => other.HasRun) ? "restarted" : "started")}",
             ({ HasStarted: true }, _) => $"{names} {(together.Count == 1 ? "was" : "were")} down for {length}",
             ({ Kind: OutageKind.LostLinks }, null) => $"{names} cannot reach {others}",
             ({ Kind: OutageKind.LostLinks }, _) => $"{names} could not reach {others} for {length}",

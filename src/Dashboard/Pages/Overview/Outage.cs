@@ -8,6 +8,9 @@ internal sealed record Outage(ulong Member, OutageKind Kind, DateTimeOffset? Fro
     /// <summary>It ended with a start of the member.</summary>
     public bool HasStarted { get; init; }
 
+    /// <summary>An earlier start of the member is recorded.</summary>
+    public bool HasRun { get; init; }
+
     /// <summary>For lost links: the members at their other ends.</summary>
     public IReadOnlyList<ulong> Others { get; init; } = [];
 

@@ -53,7 +53,7 @@ internal sealed class OutageReader
                 DateTimeOffset until = new[] { end, RemovalOf(report.MemberId), RemovalOf(report.OtherMemberId) }.Min();
                 if (report.Kind == ClusterEventKind.PeerUnreachable && until > report.At)
                 {
-                    yield return new Miss(report.MemberId, report.OtherMemberId, report.At, until);
+                    yield return new Miss(report.MemberId, report.OtherMemberId, report.At, until) { LastAnswer = report.At - report.Duration };
                 }
             }
         }
@@ -71,6 +71,7 @@ internal sealed class OutageReader
     {
         ClusterEvent[] own = [.. _events.Where(item => item.MemberId == period.Member).OrderBy(item => item.Epoch).ThenBy(item => item.Sequence)];
         ClusterEvent? stop = null;
+        bool hasRun = false;
         foreach (ClusterEvent item in own.Where(item => item.At < period.Until))
         {
             if (item is { Kind: ClusterEventKind.NodeStopping, IsKill: false })
@@ -80,8 +81,8 @@ internal sealed class OutageReader
             else if (item.Kind == ClusterEventKind.NodeStarted)
             {
                 OutageKind kind = stop is null ? OutageKind.Ended : OutageKind.Stopped;
-                yield return new Outage(period.Member, kind, stop?.At ?? FindEnd(item, own, misses), item.At) { HasStarted = true };
-                stop = null;
+                yield return new Outage(period.Member, kind, stop?.At ?? FindEnd(item, own, misses), item.At) { HasStarted = true, HasRun = hasRun };
+                (stop, hasRun) = (null, true);
             }
         }
 
@@ -101,7 +102,7 @@ internal sealed class OutageReader
         // The latest report counts, because a member that was cut off has missed this one before its end.
         DateTimeOffset? missed = misses
             .Where(miss => miss.Missed == start.MemberId && miss.From <= start.At && miss.Until >= start.At)
-            .Max(miss => (DateTimeOffset?)miss.From);
+            .Max(miss => (DateTimeOffset?)miss.LastAnswer);
         DateTimeOffset? end = refusal?.At ?? missed ?? (last is { IsKill: true } ? last.At : null);
         return end < last?.At ? last.At : end;
     }
@@ -205,6 +206,8 @@ internal sealed class OutageReader
     /// <param name="Until">The greatest time while it lasts.</param>
     private sealed record Miss(ulong Reporter, ulong Missed, DateTimeOffset From, DateTimeOffset Until)
     {
+        public DateTimeOffset LastAnswer { get; init; }
+
         public bool Touches(ulong member) => Reporter == member || Missed == member;
     }
 }

@@ -9,11 +9,14 @@ using WebEtcd.Shared.Values;
 namespace WebEtcd.Dashboard.Pages.Overview;
 
 /// <summary>
-/// Reads the rows of Recent changes: each key once, with its last change, and each bulk operation once. While busy keys such as heartbeats
-/// are written, the keys that are not busy come first.
+/// Reads the rows of Recent changes: each key once, with its last change, and each bulk operation or revision with many keys once.
+/// While busy keys such as heartbeats are written, the keys that are not busy come first.
 /// </summary>
 internal sealed class RecentReader(IChangeLogService changes, ValueHistory values)
 {
+    /// <summary>A revision with more keys is one row.</summary>
+    public const int MaxRowsOfRevision = 3;
+
     private const int MaxRows = 6;
 
     /// <summary>More than the rows that <see cref="ReloadPace"/> calls calm, so that a flood is noticed.</summary>
@@ -62,7 +65,7 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
             RecordedChange[][] shown = [.. rows.Take(MaxRows)];
             RecordedChange[] singles = [.. shown.Where(row => row.Length == 1).Select(row => row[0])];
             IReadOnlyDictionary<ChangePlace, ChangeDetail> details = await _details.ReadAsync(singles, page.CompactRevision, call);
-            return new RecentList(RowsOf(shown, details), OmitsBusyKeys: rows.Skip(MaxRows).Any(row => row[0].IsBusy));
+            return new RecentList(RowsOf(shown, details, page), OmitsBusyKeys: rows.Skip(MaxRows).Any(row => row[0].IsBusy));
         }
         catch (EtcdException error) when (error.Error == EtcdErrors.PermissionDenied)
         {
@@ -82,10 +85,11 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
 
         _hasSkippedSearch = true;
         IEnumerable<RecordedChange> known = last.Changes.Concat(_others).OrderByDescending(change => change.Place);
-        return [.. Group(FirstOfEachKey(known).Where(change => !change.IsBusy)).Take(ChangesPerRead).SelectMany(row => row.Take(ChangesPerRead))];
+        RecordedChange[] others = [.. FirstOfEachKey(known).Where(change => !change.IsBusy)];
+        return [.. Group(others).Take(ChangesPerRead).SelectMany(row => row.Take(ChangesPerRead))];
     }
 
-    /// <summary>Reads the last change of enough keys for the rows. A bulk operation can have any size, so the rest of its revisions is skipped.</summary>
+    /// <summary>Reads the last change of enough keys for the rows. A row can stand for any number of keys, so the rest of them is skipped.</summary>
     private async Task<List<RecordedChange>> ListKeysAsync(ChangesQuery query, CallContext call)
     {
         List<RecordedChange> found = [];
@@ -95,30 +99,50 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
             ChangeListPage page = await changes.ListAsync(next, call);
             found.AddRange(page.Changes);
             next = page is { Next: { } place, Changes: [.., var oldest] }
-                ? next with { Before = place, ToRevision = RunMark.Of(oldest.Origin)?.Revision ?? 0 }
+                ? next with { Before = place, ToRevision = RunMark.Of(oldest.Origin)?.Revision ?? RevisionBefore(oldest) }
                 : null;
         }
 
         return found;
+
+        long RevisionBefore(RecordedChange oldest) =>
+            found.Count(change => change.Place.Revision == oldest.Place.Revision) > MaxRowsOfRevision ? oldest.Place.Revision - 1 : 0;
     }
 
     /// <summary>Returns the changes of each row, in the order of their first ones.</summary>
-    private static RecordedChange[][] Group(IEnumerable<RecordedChange> listed) =>
-    [
-        .. listed.GroupBy(change => RunMark.Of(change.Origin) is { } run ? (run, change.Origin!.User) : (object)change.Place)
-            .Select(row => row.ToArray()),
-    ];
+    private static RecordedChange[][] Group(IReadOnlyList<RecordedChange> listed)
+    {
+        ILookup<long, RecordedChange> byRevision = listed.ToLookup(change => change.Place.Revision);
+        return [.. listed.GroupBy(RowOf).Select(row => row.ToArray())];
+
+        object RowOf(RecordedChange change) => RunMark.Of(change.Origin) is { } run ? (run, change.Origin!.User)
+            : byRevision[change.Place.Revision].Count() > MaxRowsOfRevision ? change.Place.Revision
+            : change.Place;
+    }
+
+    /// <summary>Only the last changes are read without a filter, so only a row that lies within them is known in full.</summary>
+    private static ChangeGroup GroupOf(RecordedChange[] row, ChangeListPage last)
+    {
+        RecordedChange newest = row[0];
+        var run = RunMark.Of(newest.Origin);
+        long revisionBefore = run?.Revision ?? newest.Place.Revision - 1;
+        bool IsOfRow(RecordedChange change) => run is null ? change.Place.Revision == newest.Place.Revision : RunMark.Of(change.Origin) == run;
+        bool isWhole = (last.Next is null || last.Changes[^1].Place.Revision <= revisionBefore)
+            && revisionBefore >= last.CompactRevision
+            && last.Changes.Any(IsOfRow);
+        return new ChangeGroup(newest.Place.Revision, newest.Origin, isWhole ? [.. last.Changes.Where(IsOfRow)] : row, run) { IsCut = !isWhole };
+    }
 
     private static RecordedChange[] FirstOfEachKey(IEnumerable<RecordedChange> listed) =>
         [.. listed.DistinctBy(change => KeyText.FormatShared(change.Key))];
 
-    private static RecentChange[] RowsOf(RecordedChange[][] shown, IReadOnlyDictionary<ChangePlace, ChangeDetail> details)
+    private static RecentChange[] RowsOf(RecordedChange[][] shown, IReadOnlyDictionary<ChangePlace, ChangeDetail> details, ChangeListPage last)
     {
         string[] names = [.. shown.Select(row => EdgeSpaces.InName(KeyText.FormatShared(row[0].Key)))];
-        return [.. shown.Select((row, i) => new RecentChange(row[0], names[i], KeyParts.Of(names[i], names), Shorten(row[0])) { Run = RunOf(row) })];
-
-        static ChangeGroup? RunOf(RecordedChange[] row) =>
-            row is [var newest, _, ..] ? new ChangeGroup(newest.Place.Revision, newest.Origin, row, RunMark.Of(newest.Origin)) { IsCut = true } : null;
+        return [.. shown.Select((row, i) => new RecentChange(row[0], names[i], KeyParts.Of(names[i], names), Shorten(row[0]))
+        {
+            Group = row.Length > 1 ? GroupOf(row, last) : null,
+        })];
 
         ChangeDetail? Shorten(RecordedChange change) =>
             details.TryGetValue(change.Place, out ChangeDetail? detail) ? detail with { Brief = detail.Brief?.Shorten() } : null;
@@ -133,6 +157,15 @@ internal sealed record RecentList(IReadOnlyList<RecentChange> Rows, bool OmitsBu
 /// <param name="Detail">What the row shows of the values; null if the old value is compacted or was not read.</param>
 internal sealed record RecentChange(RecordedChange Change, string Name, IReadOnlyList<KeyPart> Parts, ChangeDetail? Detail)
 {
-    /// <summary>The changes that were read of a bulk operation, for which the row then stands; null for the row of a key.</summary>
-    public ChangeGroup? Run { get; init; }
+    /// <summary>The changes that were read of a bulk operation or a revision, for which the row then stands; null for the row of a key.</summary>
+    public ChangeGroup? Group { get; init; }
+
+    /// <summary>Describes a group. The keys that were not read may be anywhere, so such a group has neither a count nor a folder.</summary>
+    public string Summary => Group switch
+    {
+        null => "",
+        { IsCut: true } => $"{(Group.Changes.Count > RecentReader.MaxRowsOfRevision ? "many" : "several")} keys, such as {Name}",
+        { Run: not null } => Group.Summary,
+        _ => Group.Folder.Length > 0 ? $"{Group.Size} in {Group.Folder}" : Group.Size,
+    };
 }

@@ -79,19 +79,17 @@ internal sealed class PeerViews(EventLedger ledger, NodeEvents events)
 
     public void Failed(ulong memberId)
     {
-        bool becomesUnreachable;
-        string name = "";
+        MemberView? lastView;
         lock (_gate)
         {
             ObservedPeer peer = GetOrAddPeerLocked(memberId);
-            becomesUnreachable = peer.Failed();
-            name = peer.View is { } view ? view.NameOrId() : name;
-            Version += becomesUnreachable ? 1 : 0;
+            lastView = peer.Failed() ? peer.View : null;
+            Version += lastView is null ? 0 : 1;
         }
 
-        if (becomesUnreachable)
+        if (lastView is not null)
         {
-            events.Add(ClusterEventKind.PeerUnreachable, $"{name} does not answer", memberId);
+            events.PeerUnreachable(lastView);
         }
     }
 

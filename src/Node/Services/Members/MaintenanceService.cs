@@ -8,6 +8,7 @@ using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using WebEtcd.StateMachine;
 using WebEtcd.Storage.Checkpoints;
 
@@ -98,7 +99,9 @@ internal sealed class MaintenanceService(
         }
 
         long freedBytes = Math.Max(0, bytesBefore - size.Bytes);
-        events.Add(ClusterEventKind.Defragmented, $"Defragmentation freed {freedBytes} bytes; the store now has {size.Bytes} bytes, {size.InUseBytes} of them in use");
+        events.Add(
+            ClusterEventKind.Defragmented,
+            $"Defragmentation freed {Units.Bytes(freedBytes)}; the store now has {Units.Bytes(size.Bytes)}, with {Units.Bytes(size.InUseBytes)} in use");
         return new DefragmentResponse();
     }
 
@@ -119,7 +122,10 @@ internal sealed class MaintenanceService(
             await reads.WaitAsync(context.Cancellation);
         }
 
-        HashKVResponse response = await reader.HashKvAsync(request.Revision, context.Cancellation);
+        // A page compares the hash of one member's latest revision with that of the same revision on another member.
+        HashKVResponse response = await (context.IsFromPage
+            ? reader.HashSinceCompactionAsync(request.Revision, context.Cancellation)
+            : reader.HashKvAsync(request.Revision, context.Cancellation));
         response.Header = headers.Fill(response.Header);
         return response;
     }

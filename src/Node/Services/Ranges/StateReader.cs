@@ -56,6 +56,10 @@ internal sealed class StateReader(EtcdStateMachine stateMachine, FailStop failSt
     /// <summary>Returns the hash of the history up to a revision. This reads the whole history, which takes a minute with 30 GB.</summary>
     public Task<HashKVResponse> HashKvAsync(long revision, CancellationToken cancellation) => HashAsync(stateMachine.HashKv, revision, cancellation);
 
+    /// <inheritdoc cref="StateMachine.Mvcc.MvccStore.HashSinceCompaction"/>
+    public Task<HashKVResponse> HashSinceCompactionAsync(long revision, CancellationToken cancellation) =>
+        HashAsync(stateMachine.Kv.HashSinceCompaction, revision, cancellation);
+
     /// <summary>Returns the hash with which members check that their stores are equal.</summary>
     public Task<HashKVResponse> HashKeptAsync(long revision, CancellationToken cancellation) => HashAsync(stateMachine.HashKept, revision, cancellation);
 

@@ -91,6 +91,37 @@ public sealed class ElectionStoryTests
         Assert.Null(Story().Ending(election with { Before = election.Before! with { Until = election.From } }));
     }
 
+    [Theory]
+    [InlineData(false, "Writes waited for 800 ms.")]
+    [InlineData(true, "Writes waited for 200 ms.")]
+    public void Writes_wait_from_the_start_of_a_handover_that_was_not_aborted(bool isAborted, string ending)
+    {
+        ElectionScript script = new ElectionScript().Founding().At(60_000).HandsOver(1, 3, 1);
+        if (isAborted)
+        {
+            script.At(60_100).Add(1, ClusterEventKind.TransferAborted, 1, 3);
+        }
+
+        script.At(60_400).Campaigns(3, 2, ClusterEventReason.Transfer, 1, 1, 2)
+            .At(60_600).StepsDown(1, 1, ClusterEventReason.HigherTerm, 3).Grants(1, 3, 2).At(60_800).Hears(3, 1, 2).Leads(3, 2);
+        Election election = Last(script, 3);
+        Assert.Equal(ending, Story().Ending(election));
+        Assert.Equal("Writes waited for 5.0 s.", Story().Ending(election with { Gap = TimeSpan.FromSeconds(5) }));
+    }
+
+    [Theory]
+    [InlineData(1000, 1005)]
+    [InlineData(1001, 5)]
+    [InlineData(46_000, 5)]
+    public void Voting_does_not_count_from_a_pre_vote_that_has_timed_out(int preVoteMs, int votingMs)
+    {
+        ElectionScript script = new ElectionScript().Founding()
+            .At(20_000).StepsDown(1, 1, ClusterEventReason.QuorumLost).At(21_000).TimesOut(1, 2, 0, 1000, 2, 3)
+            .At(21_000 + preVoteMs).Hears(1, 2, 2, preVote: true).Campaigns(1, 2, asked: [2, 3])
+            .At(21_005 + preVoteMs).Hears(1, 2, 2).Leads(1, 2);
+        Assert.Equal(TimeSpan.FromMilliseconds(votingMs), Last(script, 1).VotingTime);
+    }
+
     private static ElectionStory Story() => new(id => $"infra{id - 1}", voters: 3);
 
     private static string[] Tell(ElectionScript script, ulong leader, Func<ClusterEvent, bool>? known = null) =>

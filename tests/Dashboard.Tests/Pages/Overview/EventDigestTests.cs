@@ -159,6 +159,25 @@ public sealed class EventDigestTests
         Assert.Equal(["SlowSync (on infra0)", "SlowSync (on infra0 and infra2 · 2 times)", "AlarmRaised (on infra0)"], Tell(events, leader: 1));
     }
 
+    [Fact]
+    public void A_member_that_was_slow_earlier_is_not_named_with_a_later_one()
+    {
+        ClusterEvent[] events = [Event(2, ClusterEventKind.SlowSync, 10), Event(3, ClusterEventKind.SlowSync, 21) with { MemberId = 3 }];
+        Assert.Equal(["SlowSync (on infra2)", "SlowSync (on infra0)"], Tell(events, leader: 1));
+    }
+
+    [Fact]
+    public void The_downtime_of_a_killed_follower_begins_with_its_last_answer()
+    {
+        ElectionScript script = new ElectionScript().Founding()
+            .At(61_600).Add(1, ClusterEventKind.PeerUnreachable, 0, 3, silence: 1600).At(66_100).Started(3).Finds(1, 3);
+        Assert.Equal(["infra2 was down for 6.1 s", Founded], Tell(script.Events, leader: 1));
+    }
+
+    [Fact]
+    public void A_member_that_was_not_missed_has_restarted() =>
+        Assert.Equal(["infra2 restarted", Founded], Tell(new ElectionScript().Founding().At(60_000).Started(3).Events, leader: 1));
+
     private static IEnumerable<string> Tell(IReadOnlyList<ClusterEvent> events, ulong leader, ulong unreachable = 0) => EventDigest
         .Important(Led(events, leader, unreachable), Views.Start.AddHours(1))
         .Select(incident => incident.Note.Length > 0 ? $"{incident.Text} ({incident.Note})" : incident.Text);

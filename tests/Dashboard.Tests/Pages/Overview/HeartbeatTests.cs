@@ -70,9 +70,10 @@ public sealed class HeartbeatTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(2, 0, "Replace: at least 2 keys in app/")]
-    [InlineData(500, 0, "Replace: at least 12 keys in app/")]
-    [InlineData(500, 1, "Replace: at least 12 keys in app/")]
+    [InlineData(2, 0, "Replace: 2 keys in app/")]
+    [InlineData(11, 0, "Replace: 11 keys in app/")]
+    [InlineData(500, 0, "Replace: many keys, such as app/499")]
+    [InlineData(500, 1, "Replace: many keys, such as app/499")]
     [InlineData(1, 0, "app/0")]
     public void A_bulk_operation_is_one_row_with_its_note(int keys, int busyKeys, string row)
     {
@@ -92,6 +93,43 @@ public sealed class HeartbeatTests : IAsyncDisposable
         IRenderedComponent<RecentChanges> card = _context.Render<RecentChanges>();
         Assert.Equal([row, "config", .. BusyKeys(busyKeys)], card.WaitForElements(".recent__key").Select(key => key.TextContent));
         Assert.Equal(keys > 1, card.Find(".recent__what").TextContent.Contains("OPS-7", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(3, 0, "app/2|app/1|app/0|config", "last")]
+    [InlineData(4, 0, "4 keys in app/|config", "last")]
+    [InlineData(11, 0, "11 keys in app/|config", "last")]
+    [InlineData(11, 1, "later|many keys, such as app/10|config", "last keys keys")]
+    [InlineData(300, 0, "many keys, such as app/299|config", "last keys keys")]
+    public void A_revision_with_more_than_three_keys_is_one_row(int keys, int laterPuts, string rows, string reads)
+    {
+        _context.Store.Put("config", "v");
+        _context.Store.Write(revision => [.. PutsOf([.. Enumerable.Range(0, keys).Select(i => $"app/{i}")], revision)]);
+        Array.ForEach(new string[laterPuts], _ => _context.Store.Put("later", "v"));
+
+        IRenderedComponent<RecentChanges> card = _context.Render<RecentChanges>();
+        Assert.Equal(rows, string.Join('|', card.WaitForElements(".recent__key").Select(key => key.TextContent)));
+        Assert.Equal(reads, _changes.TakeReads());
+        Assert.Equal(keys > 3, card.FindAll("a[href='ui/changes?since=3&until=3']").Count == 1);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_bulk_operation_that_is_not_read_in_full_has_no_count(bool isCompacted)
+    {
+        _context.Store.Put("config", "v");
+        string client = RunMark.Create(RunKind.Replace, _context.Store.Revision).Word;
+        _context.Store.Write(revision => [.. PutsOf(["app/0", "app/1"], revision)]);
+        _context.Store.Clients[_context.Store.Revision] = client;
+        Array.ForEach(new string[isCompacted ? 0 : 12], _ => _context.Store.Put("later", "v"));
+        if (isCompacted)
+        {
+            _context.Store.Compact(_context.Store.Revision);
+        }
+
+        IEnumerable<string> rows = _context.Render<RecentChanges>().WaitForElements(".recent__key").Select(key => key.TextContent);
+        Assert.Contains("Replace: several keys, such as app/1", rows);
     }
 
     [Theory]
@@ -149,7 +187,12 @@ public sealed class HeartbeatTests : IAsyncDisposable
     {
         Beat(12);
         IRenderedComponent<OverviewPage> page = _context.Open<OverviewPage>("/ui");
-        _context.Store.Write(revision => [.. PutsOf(["config", .. BusyKeys(13)], revision)]);
+        lock (_context.Store.Gate)
+        {
+            _context.Store.Put("config", "v");
+            Beat(13);
+        }
+
         page.WaitForAssertion(() => Assert.Equal("b12", page.Find(".recent__key").TextContent));
 
         _time.Step(TimeSpan.FromSeconds(1));
@@ -198,7 +241,7 @@ public sealed class HeartbeatTests : IAsyncDisposable
     private IEnumerable<Event> PutsOf(string[] keys, long revision) =>
         keys.SelectMany(key => _context.Store.Put(new PutRequest { Key = ByteString.CopyFromUtf8(key) }, revision));
 
-    private void Beat(int keys) => _context.Store.Write(revision => [.. PutsOf(BusyKeys(keys), revision)]);
+    private void Beat(int keys) => Array.ForEach(BusyKeys(keys), key => _context.Store.Put(key, ""));
 
     /// <summary>Returns the keys of the rows, and a plus if busy keys are left out.</summary>
     private async Task<string> ReadAsync()

@@ -36,6 +36,28 @@ public sealed class FullStoreTests
         Assert.Contains("The NOSPACE alarm was ended.", page.Find(".result").TextContent, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_alarm_that_is_seen_after_its_end_replaces_the_success()
+    {
+        await using DashboardContext context = new(members: 3);
+        context.Services.AddSingleton<TimeProvider>(new FixedTime(Views.Start));
+        context.Observer.Rewrite(view => view with { Alarms = [new AlarmView(1, "NOSPACE")] });
+        ClusterView alarmed = context.Observer.Current;
+        IRenderedComponent<StoragePage> page = context.Open<StoragePage>("/ui/storage");
+        Assert.DoesNotContain("etcdctl", page.Find(".notice--error").TextContent, StringComparison.Ordinal);
+        await page.InvokeAsync(() => Button(page, EndAlarm).ClickAsync());
+
+        foreach ((int seconds, bool hasAlarm, string result) in ((int, bool, string)[])[(5, false, "was ended"), (1, true, "was ended"), (2, true, "returned")])
+        {
+            context.Observer.Publish(alarmed.With(1, member => member with { ObservedAt = Views.Start.AddSeconds(seconds) }) with
+            {
+                Alarms = hasAlarm ? alarmed.Alarms : [],
+            });
+            page.WaitForAssertion(() => Assert.Equal(hasAlarm, page.Markup.Contains(EndAlarm, StringComparison.Ordinal)));
+            page.WaitForAssertion(() => Assert.Contains(result, page.Find(".result").TextContent, StringComparison.Ordinal));
+        }
+    }
+
     [Theory]
     [InlineData("user")]
     [InlineData("read-only")]

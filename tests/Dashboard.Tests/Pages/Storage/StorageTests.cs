@@ -249,6 +249,11 @@ public sealed class StorageTests : IAsyncDisposable
         page.Find("dialog form").Submit();
         page.WaitForElement("dialog .result");
         Assert.Equal("2", page.Find("dialog [name=revision]").GetAttribute("value"));
+        Assert.False(page.Find("dialog .result").HasAttribute("data-success"));
+
+        page.Find("dialog [name=revision]").Change("x");
+        page.Find("dialog form").Submit();
+        page.WaitForAssertion(() => Assert.Empty(page.FindAll(".result")));
     }
 
     [Fact]
