@@ -73,6 +73,7 @@ public static class DashboardServices
         });
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton<AssetStore>();
+        services.AddSingleton<ArrivingLogins>();
         services.AddSingleton<ClusterHistory>();
         services.TryAddSingleton<Ledger>();
         services.TryAddSingleton<FileConversions>();

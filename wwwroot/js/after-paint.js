@@ -9,7 +9,7 @@
     document.cookie = `webetcd-zone=${zone}; path=${new URL(document.baseURI).pathname}; max-age=31536000; samesite=lax`;
   }
 
-  function run() {
+  async function run() {
     if (hasRun) {
       return;
     }
@@ -17,18 +17,17 @@
 
     // The live connection sends the cookie.
     keepTimeZone();
+    const styles = document.querySelector("link[rel=stylesheet]");
+    if (styles && !getComputedStyle(document.documentElement).getPropertyValue("--text")) {
+      await webetcdLoading.addStyles(styles.href);
+    }
+    // Each script needs the one before it.
     for (const link of document.querySelectorAll("link[data-run]")) {
-      const script = document.createElement("script");
-      script.src = link.href;
-      script.async = false;
-      // start.js starts Blazor.
-      script.setAttribute("autostart", "false");
-      document.body.append(script);
+      if (!await webetcdLoading.addScript(link.href)) {
+        return;
+      }
     }
   }
-
-  // For the page with which a member takes over another page: it leaves before its first paint.
-  window.webetcdKeepTimeZone = keepTimeZone;
 
   document.addEventListener("DOMContentLoaded", () => {
     requestAnimationFrame(() => setTimeout(run));

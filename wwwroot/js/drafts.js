@@ -4,10 +4,9 @@
 // <form-draft>  Keeps all these fields of its form when the form is removed or the page ends, if the user has changed one. With data-changed, the node knows of a change.
 "use strict";
 (() => {
-  const storageKey = "webetcd-drafts";
   // Browsers store about 5 million characters for each site. Longer drafts cannot move to another member.
   const longest = 4_000_000;
-  const user = document.querySelector("meta[name=webetcd-user]")?.content ?? "";
+  const { user } = webetcdSession;
   let drafts = [];
   let from = "";
   // Names of drafts that were saved or discarded. Their fields are removed later, and must not store the draft again.
@@ -80,13 +79,12 @@
   const isDraft = (item) => typeof item?.name === "string" && typeof item.text === "string" && typeof item.note === "string";
 
   try {
-    const kept = JSON.parse(sessionStorage.getItem(storageKey) ?? "null");
-    sessionStorage.removeItem(storageKey);
-    // After a login there can be another user.
-    if (kept && (!kept.user || kept.user === user)) {
+    for (const kept of webetcdSession.takeDrafts(user)) {
       const isHere = addressOf(String(kept.address)) === address();
-      from = typeof kept.from === "string" ? kept.from : "";
-      drafts = Array.isArray(kept.drafts) ? kept.drafts.filter((item) => isDraft(item) && (isHere || item.left)) : [];
+      const isNew = (item) => !drafts.some((later) => later.name === item.name && (later.left || !item.left));
+      const found = Array.isArray(kept.drafts) ? kept.drafts.filter((item) => isDraft(item) && (isHere || item.left) && isNew(item)) : [];
+      from ||= typeof kept.from === "string" ? kept.from : "";
+      drafts = [...drafts.filter((later) => !found.some((item) => item.name === later.name)), ...found];
     }
   } catch { /* Without storage there are no drafts. */ }
 
@@ -147,7 +145,7 @@
       try {
         const now = all().filter((item) => !sent.some((other) => other.name === item.name && other.text === item.text));
         if (now.length > 0) {
-          sessionStorage.setItem(storageKey, JSON.stringify({ address: address(), user, drafts: now }));
+          webetcdSession.storeDrafts({ address: address(), user, drafts: now });
         }
       } catch { /* The storage is full or disabled. */ }
     },
@@ -155,38 +153,17 @@
     // Whether there is text that a member must be able to take over.
     any: () => all().some(isTyped),
 
-    // Continues this page on another member. The drafts and the ticket go there in the body of a form, because addresses are stored in logs and in the history.
-    // Returns false when the drafts are too long.
+    // Continues this page on another member. Returns false when the drafts are too long.
     moveTo(origin, name, ticket) {
       const moving = all();
       const page = JSON.stringify({ from: name, theme: webetcdTheme.current(), user, drafts: moving });
       if (page.length > longest) {
         return false;
       }
-      // The member checks the origin of the form. Browsers send it only if the referrer policy allows that; this one still hides the path.
-      const referrer = document.createElement("meta");
-      referrer.name = "referrer";
-      referrer.content = "strict-origin";
-      document.head.append(referrer);
-      const form = document.createElement("form");
-      form.method = "post";
-      form.action = origin + "/ui/move";
-      form.enctype = "multipart/form-data";
-      form.hidden = true;
-      for (const [field, value] of Object.entries({ to: this.pathHere(), ticket, page })) {
-        const input = document.createElement("input");
-        input.name = field;
-        input.value = value;
-        form.append(input);
-      }
-      document.body.append(form);
       sent = moving;
-      form.submit();
+      webetcdMembers.post(origin, page, ticket);
       return true;
     },
-
-    // The address of this page without its origin and without the path base of a proxy.
-    pathHere: () => address().slice(new URL(document.baseURI).pathname.length - 1),
   };
 
   const fieldsOf = (form) => [...form.querySelectorAll("[data-draft]")];

@@ -9,11 +9,11 @@
   // A reload between two clicks would lose the second one.
   const quietMs = 3000;
   const unfinished = [
-    "[data-stays]", "dialog[open]", "[data-result]", "[data-early-input]", "form-draft[data-changed]", ".bulk", ".plan", ".undo", ".member-panel",
-    ".trace__result", "#messages > [role]:not([hidden], #blazor-error-ui)", "textarea:focus", "input:focus",
+    "[data-stays]", "dialog[open]", "[data-result]:not([data-success])", "[data-early-input]", "form-draft[data-changed]", ".bulk", ".plan",
+    ".undo", ".trace__result", "#messages > [role]:not([hidden], #blazor-error-ui, #moved)",
   ].join();
 
-  const known = [location.origin, ...[...document.querySelectorAll("meta[name=webetcd-member]")].map((member) => new URL(member.content).origin)];
+  const known = [location.origin, ...webetcdMembers.others.map((member) => member.origin)];
   const edited = new Set();
   let later = [];
   let reloadedFor = [];
@@ -45,7 +45,7 @@
   async function check() {
     const isDue = () => later.some((member) => !reloadedFor.includes(member.origin));
     // A node that has just failed would leave the browser at its error page.
-    if (isDue() && isIdle() && await webetcd.answers() && isIdle()) {
+    if (isDue() && isIdle() && await webetcdMembers.answers() && isIdle()) {
       try {
         sessionStorage.setItem(storageKey, later.map((member) => member.origin).join(" "));
         location.reload();
@@ -58,10 +58,14 @@
   window.webetcdLaterMembers = {
     list: () => later,
 
-    // Called by the page with the names and the origins of the other members, in turn.
-    set(members) {
-      later = members.flatMap((name, index) => (index % 2 === 0 ? [{ name, origin: new URL(members[index + 1]).origin }] : []))
-        .filter((member) => !known.includes(member.origin));
+    // Called by the page with the name, the origin and the rule for a move of each other member, in turn.
+    set(fields) {
+      const members = fields.flatMap((name, index) =>
+        (index % 3 === 0 ? [{ name, origin: new URL(fields[index + 1]).origin, moves: fields[index + 2] }] : []));
+      for (const other of webetcdMembers.others) {
+        other.moves = members.find((member) => member.origin === other.origin)?.moves ?? other.moves;
+      }
+      later = members.filter((member) => !known.includes(member.origin) && member.moves !== "never");
       timer ||= setTimeout(check, checkMs);
     },
   };

@@ -2,15 +2,14 @@
 "use strict";
 (() => {
   const scripts = [...document.querySelectorAll("meta[name=webetcd-element]")];
+  let loaded = Promise.resolve();
 
   function look() {
     for (const script of scripts.filter((meta) => document.querySelector(meta.content))) {
       scripts.splice(scripts.indexOf(script), 1);
-      const element = document.createElement("script");
-      element.src = script.dataset.script;
+      document.head.append(Object.assign(document.createElement("link"), { rel: "preload", as: "script", href: script.dataset.script }));
       // Run in order, because the editor uses the viewer.
-      element.async = false;
-      document.head.append(element);
+      loaded = loaded.then(() => webetcdLoading.addScript(script.dataset.script));
     }
     if (scripts.length === 0) {
       changes.disconnect();

@@ -5,7 +5,7 @@
 "use strict";
 (() => {
   const checkMs = 2000;
-  const user = document.querySelector("meta[name=webetcd-user]")?.content ?? "";
+  const { user } = webetcdSession;
   const openDialog = () => document.querySelector("dialog[open][data-shown-once]");
 
   // A page without a user has had no login that could end.

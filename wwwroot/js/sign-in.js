@@ -16,7 +16,7 @@
   }
 
   // A link from another site comes without the session cookie. A request of this page has it.
-  if (page.dataset.session === "none" && !webetcdSession.followsSignOut && !page.querySelector("[role=alert]")) {
+  if (page.dataset.session === "none" && webetcdSession.signedOut === null && !page.querySelector("[role=alert]")) {
     webetcdSession.read(location.href).then((again) => {
       if (again?.dataset.session === "valid") {
         document.title = again.ownerDocument.title;
@@ -25,13 +25,24 @@
     });
   }
 
+  const quorumCheckMs = 2000;
+  async function awaitQuorum(notice) {
+    const again = await webetcdSession.read();
+    if (again && !again.querySelector("#no-quorum")) {
+      notice.remove();
+    } else {
+      setTimeout(awaitQuorum, quorumCheckMs, notice);
+    }
+  }
+  document.querySelectorAll("#no-quorum").forEach((notice) => setTimeout(awaitQuorum, quorumCheckMs, notice));
+
   const note = document.getElementById("moved");
   let kept = null;
   try {
-    if (webetcdSession.followsSignOut && page.dataset.session !== "valid") {
-      sessionStorage.removeItem("webetcd-drafts");
+    if (webetcdSession.signedOut !== null && page.dataset.session !== "valid") {
+      webetcdSession.deleteDrafts(webetcdSession.signedOut);
     }
-    kept = JSON.parse(sessionStorage.getItem("webetcd-drafts") ?? "null");
+    kept = webetcdSession.lastDrafts();
   } catch { /* Without storage there is nothing to say. */ }
   if (!note || !kept) {
     return;

@@ -2,65 +2,35 @@
 "use strict";
 (() => {
   const banner = document.getElementById("connection");
-  const text = document.getElementById("connection-text");
+  const { here, others, ready, alive, answers, askOwnNode, findOther, takesPages } = webetcdMembers;
   let lostAt = 0;
   // With it, the page stays signed in on another member. Renewed by the node.
   let ticket = "";
 
   const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-  const show = (words, members = []) => {
-    showLinks(members);
-    const sentence = words.replace(/^this node/, "This node");
-    if (text.textContent !== sentence) {
-      text.textContent = sentence;
-    }
-    banner.hidden = false;
-  };
-  // A draft cannot move along, so its page stays open.
-  const showLinks = (members) => {
-    const links = document.getElementById("connection-links");
-    if (links.textContent !== members.map((member) => member.name).join("")) {
-      links.replaceChildren(...members.map((member) => Object.assign(
-        document.createElement("a"),
-        { className: "button button--small", textContent: member.name, href: member.origin + webetcdDrafts.pathHere() },
-        webetcdDrafts.any() ? { target: "_blank" } : {})));
-    }
-  };
   const isLive = () => "live" in document.documentElement.dataset;
+  // Before the page is live, the user can type into fields that keep no draft.
+  const wouldLoseText = () => !isLive() && [...document.querySelectorAll("[data-early-input]:not([data-draft], select)")]
+    .some((field) => field.type !== "checkbox" && field.type !== "radio" && field.value !== "");
+  const hasText = () => webetcdDrafts.any() || wouldLoseText();
+  const show = (words, members) => webetcdMembers.show(words, members, members && hasText());
   const reload = () => {
     webetcdDrafts.keep();
-    location.reload();
+    webetcdLoading.reload();
   };
-  const here = document.querySelector("meta[name=webetcd-node]")?.content || "this node";
-  const others = [...document.querySelectorAll("meta[name=webetcd-member]")]
-    .map((member) => ({ origin: member.content, name: member.dataset.name, cluster: member.dataset.cluster }))
-    .filter((member) => member.origin !== location.origin);
+  // A machine that has only a loopback interface is always offline for its browser.
+  const wasOnline = navigator.onLine;
 
   // Least time before the page moves to another member. Shorter when its port refuses connections: then the process has ended, and a
   // restarted node does not have the circuit of this page.
   const ownNodeMs = 2000;
   const refusalMs = 200;
   const refusals = 2;
-  const readyMs = 300;
   const slowStartMs = 5000;
   const reconnectMs = 30000;
 
   document.getElementById("connection-reload").addEventListener("click", reload);
   document.getElementById("error-reload").addEventListener("click", reload);
-
-  // What the own node answers for this page: "page", "sign-in" when the session has ended, or "" for nothing.
-  // The query is left out, because it can contain typed text.
-  async function askOwnNode() {
-    try {
-      const response = await fetch(location.pathname, { method: "GET", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(4000) });
-      if (response.type === "opaqueredirect" || response.status === 401) {
-        return "sign-in";
-      }
-      return response.ok || response.status === 404 ? "page" : "";
-    } catch {
-      return "";
-    }
-  }
 
   function awaitSecret() {
     show("This page must load again. It waits until you close the dialog, whose secret is not shown again.");
@@ -77,30 +47,24 @@
       recover();
       return;
     }
-    show(answer === "sign-in" ? "Your session has ended. Opening the sign-in…" : `${here} answers again. Loading the page…`);
-    reload();
+    if (answer === "other-user") {
+      webetcdSession.askForUser();
+    } else if (answer !== "sign-in" && wouldLoseText()) {
+      show(`${here} answers, but this page must load again. Copy what you typed, then reload.`);
+    } else {
+      show(answer === "sign-in" ? "Your session has ended. Opening the sign-in…" : `${here} answers again. Loading the page…`);
+      reload();
+    }
   }
 
-  const probe = (member, path, mode) =>
-    fetch(member.origin + path, { mode, credentials: "omit", cache: "no-store", referrerPolicy: "no-referrer", signal: AbortSignal.timeout(1500) });
-  const ready = (member) => probe(member, "/readyz", "cors").then((response) => (response.ok ? member : Promise.reject(new Error("not ready"))));
-  // Any answer counts, also one that CORS hides. The page of that member then shows its state.
-  const alive = (member) => probe(member, "/livez", "no-cors").then(() => member);
-
-  // Whether the member can take over a page with its drafts. Older versions do not allow the request. A busy member may answer late.
-  const takesPages = (member) => probe(member, "/ui/move", "cors").then((response) => response.ok, (error) => error.name === "TimeoutError");
-
-  // The first other member that is ready, else one that answers, else null. During an election no member is ready, but the page can already load and show the
-  // state that its node has.
-  function findOther() {
-    const living = Promise.any(others.map(alive));
-    living.catch(() => { /* Awaited below, and only when no member is ready. */ });
-    return Promise.any([Promise.any(others.map(ready)), wait(readyMs).then(() => living)]).catch(() => null);
-  }
+  const hasLostSession = (answer) => answer === "sign-in" || answer === "other-user";
 
   // Reconnects to the same circuit, which keeps everything. If the node answers but does not have the circuit any more, the page is loaded again, with its
   // state in the address. The same if the connection was lost before the first live rendering, because such a circuit cannot be used.
   async function tryOwnNode(loss) {
+    if (!isLive()) {
+      await webetcdLoading.backOff();
+    }
     for (let attempt = 0; lostAt === loss; attempt++) {
       if (!isLive()) {
         const answer = await askOwnNode();
@@ -119,7 +83,7 @@
       } catch {
         // A node refuses the connection of an ended session in the same way as one that is down.
         const answer = await askOwnNode();
-        if (lostAt === loss && (answer === "sign-in" || (answer && Date.now() - loss > 10000))) {
+        if (lostAt === loss && (hasLostSession(answer) || (answer && Date.now() - loss > 10000))) {
           loadAgain(answer);
           return;
         }
@@ -194,7 +158,7 @@
         found = findOther();
         continue;
       }
-      if (member) {
+      if (member && !wouldLoseText()) {
         const takes = await takesPages(member);
         const isAlive = takes || await alive(member).then(() => true, () => false);
         if (lostAt !== loss) {
@@ -208,18 +172,25 @@
         if (takes && webetcdDrafts.moveTo(member.origin, here, ticket)) {
           show(`${here} does not answer. Switching to ${member.name}…`);
         } else if (!takes && !webetcdDrafts.any()) {
-          location.replace(member.origin + webetcdDrafts.pathHere());
+          location.replace(member.origin + webetcdSession.pathHere());
         } else {
           show(`${here} does not answer, ${member.name} does. Your draft ${takes ? "is too long to move to it" : "cannot move to it, because its version is older"}: copy the draft, then open ${member.origin}.`);
         }
         return;
       }
-      if (!navigator.onLine) {
+      const lessRestricted = member ? [] : await webetcdMembers.findLessRestricted();
+      if (lostAt !== loss) {
+        return;
+      }
+      const links = [...(member ? [member] : lessRestricted), ...webetcdLaterMembers.list()];
+      if (links.length > 0) {
+        const reason = member ? "A move to another member would lose what you typed."
+          : lessRestricted.length > 0 ? "This page is restricted, and the other members may show or change more."
+          : "This page cannot move to members that started after it was loaded.";
+        const advice = hasText() ? "Copy your text, and open one of them:" : "Open one of them:";
+        show(`${here} does not answer. What you see may be out of date. ${reason} ${advice}`, links);
+      } else if (wasOnline && !navigator.onLine) {
         show("This browser is offline. What you see may be out of date. The page continues when the network is back.");
-      } else if (webetcdLaterMembers.list().length > 0) {
-        const advice = webetcdDrafts.any() ? "Copy your draft, and open one of them:" : "Open one of them:";
-        show(`${here} does not answer. What you see may be out of date. This page cannot move to members that started after it was loaded. ${advice}`,
-          webetcdLaterMembers.list());
       } else if (Date.now() - loss > 10000) {
         show(outOfReach(Math.round((Date.now() - loss) / 1000)));
       }
@@ -261,9 +232,11 @@
   const showUntilLive = (sentence) => !isLive() && lostAt === 0 && show(sentence);
 
   // SignalR's error has the status only in its text, so this repeats the first request of the connection.
-  async function causeOfRefusal() {
-    const request = { method: "POST", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(ownNodeMs) };
-    const response = await fetch("_blazor/negotiate?negotiateVersion=1", request).catch(() => null);
+  const negotiate = () => fetch(
+    "_blazor/negotiate?negotiateVersion=1", { method: "POST", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout(ownNodeMs) })
+    .catch(() => null);
+
+  function causeOfRefusal(response) {
     if (!response) {
       return "The node may be down, or the network may be cut.";
     }
@@ -287,25 +260,32 @@
       + "The node or the network may be slow, or a proxy may hold the connection back."),
     slowStartMs);
 
-  // Any status counts: a page whose connection is refused would only be refused again after a reload.
-  const answers = () => fetch("livez", { cache: "no-store", signal: AbortSignal.timeout(4000) }).then(() => true, () => false);
+  const isStarting = () => !isLive() && lostAt === 0;
 
-  // Blazor reports no loss of a connection that it has not opened yet.
-  async function recoverIfSilent() {
-    if (!isLive() && lostAt === 0 && !await answers() && !isLive()) {
+  // Blazor reports no loss of a connection that it has not opened yet. A node can also have restarted between two checks.
+  async function checkStart() {
+    const isSilent = isStarting() && !await answers();
+    const answer = isStarting() && !isSilent && await askOwnNode();
+    if (isStarting() && isSilent) {
       recover();
+    } else if (isStarting() && (answer === "other-user" || (webetcdLoading.mayRetry() && (answer === "sign-in" || answer === "restarted")))) {
+      loadAgain(answer);
     }
   }
 
-  const startCheck = setInterval(recoverIfSilent, slowStartMs);
+  const startCheck = setInterval(checkStart, slowStartMs);
 
-  async function explainRefusal() {
+  async function explainRefusal(error) {
     clearTimeout(slowStart);
-    recoverIfSilent();
-    const cause = await causeOfRefusal();
+    checkStart();
+    const response = await negotiate();
     // Blazor shows its general error for some of these causes.
     document.getElementById("blazor-error-ui").style.display = "";
-    showUntilLive(`The live connection to ${here} could not be opened, so this page does not update. ${cause}`);
+    const wasUnanswered = /negotiation/.test(error) && !/Status code/.test(error);
+    if (wasUnanswered && response?.ok && !isLive() && webetcdLoading.mayRetry()) {
+      recover();
+    }
+    showUntilLive(`The live connection to ${here} could not be opened, so this page does not update. ${causeOfRefusal(response)}`);
   }
 
   // Blazor.start resolves before the first connection is opened, and Blazor tells no handler when that connection fails.
@@ -316,10 +296,12 @@
       const start = hub.start.bind(hub);
       hub.start = () => start().catch((error) => {
         if (!isLive()) {
-          explainRefusal();
+          explainRefusal(String(error));
         }
         throw error;
       });
+      // A node that has restarted ends the connection of a page that it has not rendered.
+      hub.onclose(checkStart);
       return hub;
     };
     return builder;
@@ -328,15 +310,37 @@
   // If the first request of long polling is refused, SignalR's start never ends, and its error reaches no caller.
   addEventListener("unhandledrejection", (event) => {
     if (!isLive() && String(event.reason).includes("still in the connecting state")) {
-      explainRefusal();
+      explainRefusal("");
     }
   });
 
+  // While the node is down, the form would lead to the browser's error page. A node that answers signs out also without a live connection.
+  let isSigningOut = false;
+  window.addEventListener("submit", async (event) => {
+    if (event.target.id === "sign-out" && !isSigningOut && !webetcdActions.isConnected()) {
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      if (await answers()) {
+        isSigningOut = true;
+        document.getElementById("sign-out").requestSubmit();
+        isSigningOut = false;
+      } else {
+        webetcdMessages.say(`You are still signed in, because ${here} does not answer. Try again when it is back.`);
+      }
+    }
+  }, true);
+
+  const guard = (builder) => [webetcdPieces, webetcdEventOrder, webetcdActions].reduce((guarded, part) => part.guard(guarded), builder);
+
+  webetcdLoading.started();
   Blazor.start({
     ssr: { disableDomPreservation: true },
     circuit: {
       reconnectionHandler,
-      configureSignalR: (builder) => watchFirstConnection(webetcdActions.guard(webetcdPieces.guard(builder)))
+      // The dashboard has none. Without this list, Blazor would ask the node for it, and never start if that request failed.
+      initializers: { beforeStart: [], afterStarted: [] },
+      configureSignalR: (builder) => watchFirstConnection(guard(builder))
+        .withUrl("_blazor" + webetcdSession.query)
         .withServerTimeout(10000).withKeepAliveInterval(5000),
     },
   });
@@ -395,15 +399,15 @@
       }
       if (!await takesPages(member) || !webetcdDrafts.moveTo(member.origin, "", ticket)) {
         // The drafts stay with this node's address, and return with the Back button.
-        setTimeout(() => location.assign(member.origin + webetcdDrafts.pathHere()));
+        setTimeout(() => location.assign(member.origin + webetcdSession.pathHere()));
       }
     },
-    answers,
     keepTicket: (value) => { ticket = value; },
     // Called when the page has its live connection. Before that, it is only prerendered.
     live() {
       document.documentElement.dataset.live = "yes";
       clearInterval(startCheck);
+      webetcdLoading.live();
       if (lostAt === 0) {
         banner.hidden = true;
       }

@@ -15,14 +15,16 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     ]);
 
     /// <summary>Scripts that run before the first paint. Keep them small.</summary>
-    public static readonly AssetBundle Head = new("js/head.js", ["js/url-credentials.js", "js/theme.js", "js/early-input.js", "js/after-paint.js"]);
+    public static readonly AssetBundle Head = new("js/head.js",
+        ["js/url-credentials.js", "js/theme.js", "js/early-input.js", "js/session.js", "js/members.js", "js/loading.js", "js/after-paint.js"]);
 
     /// <summary>Scripts that run after the first paint. The last one, start.js, opens the live connection of the page.</summary>
     public static readonly AssetBundle Scripts = new("js/page.js",
     [
-        "js/double-click.js", "js/keyboard.js", "js/messages.js", "js/pieces.js", "js/actions.js", "js/awaited-secret.js", "js/forms.js", "js/results.js",
+        "js/double-click.js", "js/keyboard.js", "js/messages.js", "js/pieces.js", "js/event-order.js", "js/actions.js",
+        "js/awaited-secret.js", "js/forms.js", "js/results.js",
         "js/paste.js", "js/drafts.js", "js/parts.js", "js/palette.js", "js/menu.js", "js/views.js", "js/waiting.js", "js/stray-typing.js", "js/rows.js", "js/keys.js",
-        "js/row-focus.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/session.js", "js/shown-once.js",
+        "js/row-focus.js", "js/charts.js", "js/copy.js", "js/translation.js", "js/visibility.js", "js/shown-once.js",
         "js/later-members.js", "js/start.js",
     ]);
 
@@ -36,10 +38,10 @@ internal sealed record AssetBundle(string Path, IReadOnlyList<string> Parts)
     public static readonly AssetBundle Drawing = new("js/drawing.js", ["js/cluster.js"]);
 
     /// <summary>Scripts for the pages of the login.</summary>
-    public static readonly AssetBundle SignIn = new("js/login.js", ["js/session.js", "js/sign-in.js"]);
+    public static readonly AssetBundle SignIn = new("js/login.js", ["js/sign-in.js"]);
 
     /// <summary>Scripts for the page with which a member takes over a page of another member.</summary>
-    public static readonly AssetBundle Move = new("js/move.js", ["js/session.js", "js/moved.js"]);
+    public static readonly AssetBundle Move = new("js/move.js", ["js/moved.js"]);
 
     public static readonly IReadOnlyList<AssetBundle> All = [Styles, Head, Scripts, Viewer, Editor, Drawing, SignIn, Move];
 

@@ -46,7 +46,9 @@ internal static class LoginEndpoints
         string? returnTo = ReturnAddress.Of(http.Request.Query["to"]);
         if (!string.IsNullOrEmpty(user) && http.Request.Query.ContainsKey(ReturnAddress.NewLoginField))
         {
-            (user, reason) = (null, $"This browser is signed in here as {user}. Signing in as another user ends that session.");
+            await LoginPage.WriteFormAsync(
+                http, returnTo, endReason: $"This browser is signed in here as {user}. Signing in as another user ends that session.", present: user);
+            return;
         }
 
         await (user is null ? LoginPage.WriteFormAsync(http, returnTo, endReason: reason) : LoginPage.WriteSignedInAsync(http, user, returnTo));
@@ -60,6 +62,12 @@ internal static class LoginEndpoints
         }
 
         IFormCollection form = await http.Request.ReadFormAsync(http.RequestAborted);
+        if (form[MoveEndpoint.ReceiptField] is [{ } receipt])
+        {
+            await MoveEndpoint.BeginSessionAsync(http, receipt);
+            return;
+        }
+
         string? returnTo = ReturnAddress.Of(form["to"]);
         try
         {

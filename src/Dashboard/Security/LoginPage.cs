@@ -19,7 +19,9 @@ internal static class LoginPage
     private const string BrandMark =
         """<svg class="brand__mark" viewBox="0 0 24 24" width="22" height="22" aria-hidden="true"><path d="M12 2.2 20.5 7.1 V16.9 L12 21.8 3.5 16.9 V7.1 Z" /><circle cx="12" cy="12" r="3.1" /></svg>""";
 
-    public static Task WriteFormAsync(HttpContext http, string? returnTo, string? error = null, string? endReason = null, string name = "")
+    /// <param name="present">The user whose valid session the browser has; null for none.</param>
+    public static Task WriteFormAsync(
+        HttpContext http, string? returnTo, string? error = null, string? endReason = null, string name = "", string? present = null)
     {
         ClusterView view = http.RequestServices.GetRequiredService<IClusterObserver>().Current;
         string notices = error is null ? "" : $"""<p class="notice notice--error sign-in__notice" role="alert">{HtmlEncode(error)}</p>""";
@@ -30,14 +32,15 @@ internal static class LoginPage
 
         if (ClusterSummary.Of(view) is { Health: ClusterHealth.Unavailable, Voters: > 0 } cluster)
         {
-            string text = $"{cluster.Word}. You can sign in and read what this node has. Changes wait until there is a quorum.";
-            notices += $"""<p class="notice notice--warning sign-in__notice" role="status">{HtmlEncode(text)}</p>""";
+            string text = $"{cluster.Word}. You can sign in with a password and read what this node has. Changes and named tokens need a quorum.";
+            notices += $"""<p id="no-quorum" class="notice notice--warning sign-in__notice" role="status">{HtmlEncode(text)}</p>""";
         }
 
         string returnField = returnTo is null ? "" : $"""<input type="hidden" name="to" value="{HtmlEncode(returnTo)}" />""";
         string node = HtmlEncode(MemberNames.Of(view, view.ServingMemberId));
 
         (string nameFocus, string passwordFocus) = name.Length == 0 ? (" autofocus", "") : ("", " autofocus");
+        string stay = present is null ? "" : $"""<a class="button" href="{LinkTo(returnTo)}">Continue as {HtmlEncode(present)}</a>""";
 
         // sign-in.js says in #moved what happened to the page that was open before.
         string body = $"""
@@ -47,7 +50,7 @@ internal static class LoginPage
             <input class="input" name="name" autocomplete="username" value="{HtmlEncode(name)}" required{nameFocus} /></label>
             <label class="field"><span>Password</span>
             <input class="input" name="password" type="password" autocomplete="current-password"{passwordFocus} /></label>
-            <button class="button button--primary" type="submit">Sign in</button>
+            <button class="button button--primary" type="submit">Sign in</button>{stay}
             </form>
             """;
         return WriteAsync(http, "Sign in", PageSession.IsSignedOut(http) ? "none" : "ended", user: null, body);

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Navigation;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Services;
@@ -18,18 +19,39 @@ namespace WebEtcd.Dashboard.Security;
 /// </summary>
 internal static class MoveEndpoint
 {
+    /// <summary>The field with which the page that <see cref="WriteAsync"/> writes asks the login for its session.</summary>
+    public const string ReceiptField = "receipt";
+
     /// <summary>Encoding can make a text six times as long, so it is written in slices.</summary>
     private const int SliceCharacters = 4096;
 
     public static void MapMove(this IEndpointRouteBuilder endpoints)
     {
-        // Pages ask this first, to learn whether a member serves pages.
+        // Pages ask this first, to learn whether a member serves pages, and which of its processes does.
         endpoints.MapGet(PageLinks.Move, static http =>
         {
             http.Response.StatusCode = StatusCodes.Status204NoContent;
+            http.Response.Headers.AccessControlExposeHeaders = PageGuard.ProcessHeader;
             return Task.CompletedTask;
         }).ExcludeFromDescription();
         endpoints.MapPost(PageLinks.Move, TakeOverAsync).WithMetadata(new LargeForm(MoveForm.MaxBytes)).ExcludeFromDescription();
+    }
+
+    /// <summary>Sets the cookie of a page that has moved here, unless the browser has, or may have, a valid session of another user.</summary>
+    public static async Task BeginSessionAsync(HttpContext http, string receipt)
+    {
+        http.Response.StatusCode = StatusCodes.Status204NoContent;
+        string? token = http.RequestServices.GetRequiredService<ArrivingLogins>().Take(receipt);
+        if (await PageSession.NameAsync(http, token) is not { } user)
+        {
+            return;
+        }
+
+        (string? present, EtcdError? refusal) = await PageSession.CheckAsync(http, PageSession.TokenOf(http));
+        if (refusal is null ? (present ?? user) == user : PageSession.HasEnded(refusal))
+        {
+            await PageSession.BeginAsync(http, token!);
+        }
     }
 
     private static async Task TakeOverAsync(HttpContext http)
@@ -57,14 +79,11 @@ internal static class MoveEndpoint
 
         // A user of the cluster can get a ticket for a site of their own, to sign its visitors in as themselves. So only a member's origin, or one on the browser's
         // own machine, can sign in. The text of any other origin returns only for the user of the ticket.
-        bool mayBeOtherUser = http.RequestServices.GetRequiredService<ICallerService>().IsAuthenticationEnabled;
-        if (hasTicket && pass!.Token is { } token && (isMember || MemberOrigins.IsLoopback(sender)) && await PageSession.NameAsync(http, token) is not null)
-        {
-            await PageSession.BeginAsync(http, token);
-            mayBeOtherUser = false;
-        }
-
-        await WriteAsync(http, form.Page, hasTicket ? pass!.User : null, target, mayBeOtherUser ? ReturnAddress.NewLogin(target) : null);
+        string? receipt = hasTicket && pass!.Token is { } token && (isMember || MemberOrigins.IsLoopback(sender))
+            ? http.RequestServices.GetRequiredService<ArrivingLogins>().Add(token)
+            : null;
+        bool hasUsers = http.RequestServices.GetRequiredService<ICallerService>().IsAuthenticationEnabled;
+        await WriteAsync(http, form.Page, hasTicket ? pass!.User : null, target, hasUsers ? ReturnAddress.NewLogin(target) : null, receipt);
     }
 
     /// <summary>
@@ -73,7 +92,8 @@ internal static class MoveEndpoint
     /// </summary>
     /// <param name="user">The user of the ticket; null for the user whom the old page names.</param>
     /// <param name="login">Opened in place of the target if the browser's cookie is another user's; null if it cannot be.</param>
-    private static async Task WriteAsync(HttpContext http, Stream page, string? user, string target, string? login)
+    /// <param name="receipt">Stands for the login of the ticket; null if the ticket does not sign in.</param>
+    private static async Task WriteAsync(HttpContext http, Stream page, string? user, string target, string? login, string? receipt)
     {
         AssetStore assets = http.RequestServices.GetRequiredService<AssetStore>();
         http.Response.ContentType = "text/html; charset=utf-8";
@@ -90,8 +110,9 @@ internal static class MoveEndpoint
             " /><meta name="webetcd-user" content="{WebUtility.HtmlEncode(user)}" />
             <meta name="webetcd-target" content="{WebUtility.HtmlEncode(target.TrimStart('/'))}" />
             <meta name="webetcd-login" content="{WebUtility.HtmlEncode(login)}" />
-            <script src="{assets.Link(AssetBundle.Head.Path)}"></script><script src="{assets.Link(AssetBundle.Move.Path)}"></script></head>
-            <body></body>
+            <meta name="webetcd-receipt" content="{receipt}" /><script src="{assets.Link(AssetBundle.Head.Path)}"></script></head>
+            <body><p id="connection" role="status" hidden><span id="connection-text"></span></p>
+            <link rel="preload" as="script" href="{assets.Link(AssetBundle.Move.Path)}" data-run /></body>
             </html>
             """,
             http.RequestAborted);

@@ -11,6 +11,12 @@ namespace WebEtcd.Dashboard.Security;
 /// </summary>
 internal static class PageGuard
 {
+    /// <summary>Names the node's process. A page can connect only to the process that has rendered it.</summary>
+    public const string ProcessHeader = "WebEtcd-Process";
+
+    /// <summary>In the query of a page's requests: the <see cref="PageSession.MarkOf"/> of the user for whom the page was rendered.</summary>
+    public const string UserField = "webetcd-user";
+
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
         + "base-uri 'self'; frame-ancestors 'none'";
@@ -50,6 +56,7 @@ internal static class PageGuard
             headers["Cross-Origin-Opener-Policy"] = "same-origin";
             headers["Permissions-Policy"] = "camera=(), geolocation=(), microphone=()";
             headers.CacheControl = "no-store";
+            headers[ProcessHeader] = MoveRule.ProcessOf(view.FindServing());
         }
 
         bool isPage = isCircuit || path.StartsWithSegments(PageLinks.RootPath, StringComparison.OrdinalIgnoreCase);
@@ -67,6 +74,14 @@ internal static class PageGuard
                 context.Response.Redirect($"{context.Request.PathBase}/{ReturnAddress.Login(HttpMethods.IsGet(context.Request.Method) ? target : null)}");
             }
 
+            return;
+        }
+
+        // Another tab can replace the cookie at any time.
+        if (PageSession.NameOf(context.User) is { } name && context.Request.Query[UserField] is [{ } mark, ..] && mark != PageSession.MarkOf(name))
+        {
+            context.Response.StatusCode = StatusCodes.Status409Conflict;
+            await context.Response.WriteAsync("This browser is now signed in as another user.", context.RequestAborted);
             return;
         }
 

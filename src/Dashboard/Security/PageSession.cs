@@ -1,5 +1,7 @@
 using System.Net;
 using System.Security.Claims;
+using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Logic.Formatting;
@@ -72,6 +74,13 @@ internal static class PageSession
             return (null, refusal.Error);
         }
     }
+
+    /// <summary>Whether a refusal is about the session. A node that is stopping or busy says nothing about it.</summary>
+    public static bool HasEnded(EtcdError refusal) =>
+        refusal.Code is StatusCode.Unauthenticated or StatusCode.InvalidArgument or StatusCode.PermissionDenied;
+
+    /// <summary>Stands for a user in the addresses of a page's requests. A name could be too long for them, and proxies log them.</summary>
+    public static string MarkOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
     /// <summary>Returns the name of the signed-in user; null while authentication is off.</summary>
     public static string? NameOf(ClaimsPrincipal user) => user.FindFirst(NameClaim)?.Value;

@@ -85,6 +85,12 @@ internal sealed class NodeSampler(
             SendsNotifications = options.Notifications.Url is not null,
             ClusterName = options.Cluster.Label.Name,
             ClusterColor = options.Cluster.Label.Color,
+            Dashboard = new DashboardView
+            {
+                IsServed = options.Dashboard.Enabled,
+                IsReadOnly = options.Dashboard.IsReadOnly,
+                MaskedPrefixes = string.Join(',', options.Dashboard.MaskedPrefixes),
+            },
         };
         view = notifications?.AddTo(view) ?? view;
         return joining?.AddTo(view) ?? view;

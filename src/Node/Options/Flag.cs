@@ -13,6 +13,9 @@ internal sealed record Flag(string Section, FlagKind Kind, string Name, string? 
     /// <summary>Whether an empty value means the default, as in etcd.</summary>
     public bool EmptyIsDefault { get; init; }
 
+    /// <summary>Whether a repetition on the command line adds to the list, where it would otherwise replace it.</summary>
+    public bool IsCumulative { get; init; }
+
     /// <summary>A larger number is lowered to this one with a warning, because etcd accepts it.</summary>
     public long? LoweredTo { get; init; }
 

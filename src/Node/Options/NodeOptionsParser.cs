@@ -14,6 +14,7 @@ internal static class NodeOptionsParser
         string[] args, IReadOnlyDictionary<string, string?> env, IReadOnlyDictionary<string, string?>? settings = null, Func<string, string>? readFile = null)
     {
         var commandLine = CommandLine.Read(args, KnownOptions.AllowsNoValue);
+        JoinRepetitions(commandLine);
         List<string> errors = commandLine.Errors;
         List<string> warnings = [];
         IgnoredSettings ignored = new(errors, warnings);
@@ -85,6 +86,14 @@ internal static class NodeOptionsParser
 
         bool isUsable = errors.Count == 0 && !commandLine.ShowHelp && !commandLine.ShowVersion;
         return new NodeOptionsResult(isUsable ? options : null, errors, warnings, commandLine.ShowHelp, commandLine.ShowVersion);
+    }
+
+    private static void JoinRepetitions(CommandLine line)
+    {
+        foreach (Flag flag in ServerFlags.Flags.Where(flag => flag.IsCumulative && line.Values.ContainsKey(flag.Name)))
+        {
+            line.Values[flag.Name] = string.Join(',', line.Given.Where(given => given.Name == flag.Name).Select(given => given.Value));
+        }
     }
 
     private static IEnumerable<IgnoredSetting> FindIgnored(CommandLine line, IReadOnlyDictionary<string, string?> env, string path, bool isImage)

@@ -288,8 +288,9 @@ internal static class ServerFlags
             (o, v) => o.Storage.HistoryMebibytes = ParseCount(v, 0, MaxHistoryMebibytes));
         yield return new(
             Section, Safety, "ui-mask-prefix", "",
-            "This member's dashboard neither shows nor writes values of keys with these prefixes. It can delete them.",
-            (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v));
+            "This member's dashboard neither shows nor writes values of keys with these prefixes. It can delete them. "
+            + "Separate several prefixes with commas, or repeat the flag.",
+            (o, v) => o.Dashboard.MaskedPrefixes = ParseList(v)) { IsCumulative = true };
     }
 
     private static Uri ParseWebUrl(string text) =>

@@ -10,7 +10,8 @@ namespace WebEtcd.Node.Security;
 /// <summary>
 /// Dashboard sessions of users who signed in while there was no quorum, when no authentication can be written to the log. The sessions exist only on this
 /// member. A session ends when this member applies a change of the user's password; this may be late, because a member without a quorum does not get new
-/// entries. With JWT, it ends one ttl after this member first has a leader again, however it is used. Thread-safe.
+/// entries. It ends one token lifetime after this member first has a leader again, however it is used, because a sign-out on another member
+/// does not reach it. Thread-safe.
 /// </summary>
 internal sealed class LocalSessions(Func<bool> isLeaderLost, TimeProvider time, SecurityOptions options)
 {
@@ -39,11 +40,7 @@ internal sealed class LocalSessions(Func<bool> isLeaderLost, TimeProvider time, 
         string token = Prefix + Convert.ToHexString(RandomNumberGenerator.GetBytes(SecretBytes));
         var begun = new Session(user.Name.ToStringUtf8(), user.Password.ToStringUtf8()) { UsedAt = time.GetTimestamp() };
         _sessions[FingerprintOf(token)] = begun;
-        if (options.AuthToken.SignMethod is not null)
-        {
-            _ = AwaitLeaderAsync(begun);
-        }
-
+        _ = AwaitLeaderAsync(begun);
         return token;
     }
 
@@ -85,9 +82,17 @@ internal sealed class LocalSessions(Func<bool> isLeaderLost, TimeProvider time, 
         }
     }
 
-    private bool IsExpired(Session session) => session.LeaderSeenAt is not Session.Never and var seenAt
-        ? time.GetElapsedTime(seenAt) > options.AuthToken.TimeToLive
-        : time.GetElapsedTime(session.UsedAt) > TimeSpan.FromSeconds(options.AuthTokenTtlSeconds);
+    private bool IsExpired(Session session)
+    {
+        var simpleLife = TimeSpan.FromSeconds(options.AuthTokenTtlSeconds);
+        bool isUnused = time.GetElapsedTime(session.UsedAt) > simpleLife;
+        return session.LeaderSeenAt switch
+        {
+            Session.Never => isUnused,
+            var seenAt when options.AuthToken.SignMethod is null => isUnused || time.GetElapsedTime(seenAt) > simpleLife,
+            var seenAt => time.GetElapsedTime(seenAt) > options.AuthToken.TimeToLive,
+        };
+    }
 
     private static string FingerprintOf(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 
@@ -98,7 +103,7 @@ internal sealed class LocalSessions(Func<bool> isLeaderLost, TimeProvider time, 
         private long _usedAt;
         private long _leaderSeenAt = Never;
 
-        /// <summary>When the ttl of a JWT began. It stays <see cref="Never"/> with simple tokens.</summary>
+        /// <summary>When this member first had a leader after the sign-in.</summary>
         public long LeaderSeenAt
         {
             get => Volatile.Read(ref _leaderSeenAt);

@@ -103,6 +103,10 @@ public sealed record MemberView
     [FieldNumber(191)]
     public string ClusterColor { get; init; } = "";
 
+    /// <summary>Null if the member's release does not report it.</summary>
+    [FieldNumber(192)]
+    public DashboardView? Dashboard { get; init; }
+
     /// <summary>A random number for each start, which copies of a member do not share; 0 for releases without it.</summary>
     [FieldNumber(170)]
     public ulong ProcessId { get; init; }

@@ -25,7 +25,7 @@ public sealed class OtherMembersTests
 
         context.Observer.Publish(context.Observer.Current.With(2, member => member with { ClientUrls = ["http://later:1"] }));
         await Testing.Patience.UntilAsync(() => calls.Invocations.Count == 2);
-        Assert.Equal(["infra1", "http://later:1"], (string[])calls.Invocations.Last().Arguments[0]!);
+        Assert.Equal(["infra1", "http://later:1", "always"], (string[])calls.Invocations.Last().Arguments[0]!);
 
         Task UpdateTwiceAsync()
         {

@@ -1,6 +1,8 @@
 using System.Net;
 using WebEtcd.Dashboard.Security;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Dashboard.Tests.Security;
@@ -18,14 +20,16 @@ public sealed class MoveTests
         await using PageHost host = await StartAsync();
         using HttpResponseMessage answer = await MoveAsync(host, Old, "ticket-1", Target);
         string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
-        Assert.Contains("webetcd-session-cdf818194e3a8c32=token-1", Assert.Single(answer.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
+        Assert.False(answer.Headers.Contains("Set-Cookie"));
+        Assert.Equal("webetcd-session-cdf818194e3a8c32=token-1", await CookieAfterAsync(host, answer));
+        Assert.Null(await CookieAfterAsync(host, answer));
         Assert.Contains($"content=\"{WebUtility.HtmlEncode(Page)}\"", content, StringComparison.Ordinal);
         Assert.Contains($"content=\"{Target[1..]}\"", content, StringComparison.Ordinal);
         Assert.Null(answer.Headers.Location);
         Assert.DoesNotContain("token-1", content, StringComparison.Ordinal);
 
         using HttpResponseMessage replay = await MoveAsync(host, Old, "ticket-1", Target);
-        Assert.False(replay.Headers.Contains("Set-Cookie"));
+        Assert.Null(await CookieAfterAsync(host, replay));
     }
 
     [Theory]
@@ -39,7 +43,7 @@ public sealed class MoveTests
     {
         await using PageHost host = await StartAsync();
         using HttpResponseMessage answer = await MoveAsync(host, sender, ticket, Target);
-        Assert.False(answer.Headers.Contains("Set-Cookie"));
+        Assert.Null(await CookieAfterAsync(host, answer));
         Assert.Equal(takesText, (await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)).Contains("half-written", StringComparison.Ordinal));
         Assert.Equal(takesText ? null : Target, answer.Headers.Location?.OriginalString);
     }
@@ -53,7 +57,7 @@ public sealed class MoveTests
         host.Callers.Names["token-2"] = "mallory";
         host.Tickets.Issued["own"] = new PagePass("http://evil.example", "token-2", "mallory");
         using HttpResponseMessage answer = await MoveAsync(host, "http://evil.example", "own", Target);
-        Assert.False(answer.Headers.Contains("Set-Cookie"));
+        Assert.Null(await CookieAfterAsync(host, answer));
         Assert.Contains("name=\"webetcd-user\" content=\"mallory\"", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
@@ -109,7 +113,7 @@ public sealed class MoveTests
 
         string content = await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.Contains($"name=\"webetcd-target\" content=\"{(isRead ? target[1..] : "ui")}\"", content, StringComparison.Ordinal);
-        Assert.Equal(isRead, answer.Headers.Contains("Set-Cookie"));
+        Assert.Equal(isRead, await CookieAfterAsync(host, answer) is not null);
     }
 
     [Fact]
@@ -118,7 +122,7 @@ public sealed class MoveTests
         await using PageHost host = await StartAsync();
         host.Callers.Names.Clear();
         using HttpResponseMessage answer = await MoveAsync(host, Old, "ticket-1", Target);
-        Assert.False(answer.Headers.Contains("Set-Cookie"));
+        Assert.Null(await CookieAfterAsync(host, answer));
         Assert.Contains("half-written", await answer.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
     }
 
@@ -136,21 +140,51 @@ public sealed class MoveTests
 
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
-    [InlineData("ticket-1", "token-0", "token-0")]
-    [InlineData("ticket-1", "token-1", null)]
-    [InlineData("unknown", "token-0", null)]
-    public async Task A_move_ends_only_a_login_that_it_replaces(string ticket, string cookie, string? ended)
+    [InlineData("of-root", true, null)]
+    [InlineData("of-ann", true, "of-ann")]
+    [InlineData("unknown", true, "token-1")]
+    [InlineData("unknown", false, null)]
+    public async Task A_move_replaces_only_a_cookie_that_is_known_to_be_invalid(string cookie, bool canCheck, string? token)
     {
         await using PageHost host = await StartAsync();
+        (host.Callers.Names["of-root"], host.Callers.Names["of-ann"]) = ("root", "ann");
+        host.Callers.Refusal = canCheck ? EtcdErrors.InvalidAuthToken : EtcdErrors.NoLeader;
+        using HttpResponseMessage answer = await MoveAsync(host, Old, "ticket-1", Target);
         host.Client.DefaultRequestHeaders.Add("Cookie", $"webetcd-session-cdf818194e3a8c32={cookie}");
-        using HttpResponseMessage answer = await MoveAsync(host, Old, ticket, Target);
-        Assert.Equal(ended, host.Callers.SignedOut.SingleOrDefault());
+
+        Assert.Equal(token, (await CookieAfterAsync(host, answer))?.Split('=')[1]);
+        Assert.DoesNotContain("of-root", host.Callers.SignedOut);
+    }
+
+    [Fact]
+    public void A_receipt_lasts_a_minute_and_only_the_newest_ones_are_kept()
+    {
+        ManualTimers time = new();
+        ArrivingLogins logins = new(time);
+        string[] receipts = [.. Enumerable.Range(0, ArrivingLogins.MaxCount + 1).Select(_ => logins.Add("token"))];
+        time.Advance(ArrivingLogins.Lifetime - TimeSpan.FromSeconds(1));
+        Assert.Equal([null, "token"], receipts[..2].Select(logins.Take));
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Null(logins.Take(receipts[2]));
+    }
+
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("ann", HttpStatusCode.OK)]
+    [InlineData("root", HttpStatusCode.Conflict)]
+    public async Task A_page_connects_only_as_the_user_for_whom_it_was_rendered(string user, HttpStatusCode status)
+    {
+        await using PageHost host = await StartAsync();
+        host.Client.DefaultRequestHeaders.Add("Cookie", "webetcd-session-cdf818194e3a8c32=token-1");
+        Uri address = new($"/_blazor/negotiate?negotiateVersion=1&{PageGuard.UserField}={PageSession.MarkOf(user)}", UriKind.Relative);
+        using HttpResponseMessage answer = await host.Client.PostAsync(address, null, TestContext.Current.CancellationToken);
+        Assert.Equal(status, answer.StatusCode);
     }
 
     [Theory]
     [Trait(Gate.Trait, Gate.Only)]
     [InlineData(true, "", "ui/login?to=/ui/keys%3Fprefix%3D/app/&amp;new=1")]
-    [InlineData(true, "ticket-1", "")]
+    [InlineData(true, "ticket-1", "ui/login?to=/ui/keys%3Fprefix%3D/app/&amp;new=1")]
     [InlineData(false, "", "")]
     public async Task Only_a_move_that_could_end_at_another_user_names_a_login(bool hasAuthentication, string ticket, string login)
     {
@@ -179,6 +213,16 @@ public sealed class MoveTests
         host.Callers.Names["token-1"] = "ann";
         host.Tickets.Issued["ticket-1"] = new PagePass(Old, "token-1", "ann");
         return host;
+    }
+
+    /// <summary>Sends the request with which the page of a move asks for its session. Returns the cookie that it gets; null for none.</summary>
+    private static async Task<string?> CookieAfterAsync(PageHost host, HttpResponseMessage move)
+    {
+        string content = await move.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
+        string receipt = content.Split("name=\"webetcd-receipt\" content=\"") is [_, var rest] ? rest.Split('"')[0] : "";
+        using FormUrlEncodedContent form = new([new(MoveEndpoint.ReceiptField, receipt)]);
+        using HttpResponseMessage answer = await host.Client.PostAsync(new Uri("/ui/login", UriKind.Relative), form, TestContext.Current.CancellationToken);
+        return answer.Headers.TryGetValues("Set-Cookie", out IEnumerable<string>? cookies) ? Assert.Single(cookies).Split(';')[0] : null;
     }
 
     private static async Task<HttpResponseMessage> MoveAsync(PageHost host, string sender, string ticket, string to, string page = Page)

@@ -87,7 +87,7 @@ public sealed class RecordMessageTests
         Type[] records =
         [
             typeof(MemberView), typeof(RaftView), typeof(ProgressView), typeof(LinkView), typeof(StoreView), typeof(StorageView), typeof(TrafficView),
-            typeof(LatencyView), typeof(WalView), typeof(SegmentView), typeof(SnapshotView), typeof(TransferView),
+            typeof(LatencyView), typeof(WalView), typeof(SegmentView), typeof(SnapshotView), typeof(TransferView), typeof(DashboardView),
         ];
         IEnumerable<string> without = records.SelectMany(record => record.GetProperties())
             .Where(property => property.CanWrite && !property.IsDefined(typeof(FieldNumberAttribute)))

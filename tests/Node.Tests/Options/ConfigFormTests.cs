@@ -109,6 +109,15 @@ public sealed class ConfigFormTests
     public void Misspelled_critical_options_are_an_error(string text, string reason) => Assert.Contains(reason, Assert.Single(Parse(text).Errors), StringComparison.Ordinal);
 
     [Fact]
+    public void A_repeated_mask_adds_to_the_list_and_other_flags_keep_their_last_value()
+    {
+        string[] args = ["--ui-mask-prefix=/a/,/b/", "--name=first", "--ui-mask-prefix", "/c/", "--name=last"];
+        NodeOptions options = NodeOptionsParser.Parse(args, NoEnvironment).Options!;
+        Assert.Equal(["/a/", "/b/", "/c/"], options.Dashboard.MaskedPrefixes);
+        Assert.Equal("last", options.Member.Name);
+    }
+
+    [Fact]
     public void Settings_are_read_by_the_rules_of_the_file()
     {
         const string Json = """

@@ -42,12 +42,27 @@ public sealed class LocalSessionsTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true, false)]
-    [InlineData(false, true)]
-    public void Without_a_leader_or_without_JWT_each_use_extends_it(bool hasJwt, bool hasLeader)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_simple_tokens_it_ends_one_ttl_after_the_first_leader_or_after_its_last_use(bool isUsed)
+    {
+        string token = Begin(hasJwt: false);
+        _hasLeader = true;
+        _time.Advance(seconds: 100);
+        _time.Advance(seconds: 200);
+        Assert.Equal("root", isUsed ? _sessions.OwnerOf(token, State) : _sessions.NameOf(token, State));
+        _time.Advance(seconds: 100);
+        Assert.Equal(isUsed ? "root" : null, _sessions.OwnerOf(token, State));
+        _time.Advance(seconds: 1);
+        Assert.Null(_sessions.OwnerOf(token, State));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Without_a_leader_each_use_extends_it(bool hasJwt)
     {
         string token = Begin(hasJwt);
-        _hasLeader = hasLeader;
         for (int use = 0; use < 3; use++)
         {
             _time.Advance(seconds: 300);

@@ -101,7 +101,7 @@ public sealed record MemberPlan(MemberAction Action, MemberView? Member, string 
 
         if (view.ServingMemberId == member.MemberId)
         {
-            notes.Add(new("warning", "It serves this page. The page will continue on another member."));
+            notes.Add(new("warning", "It serves this page. If the page cannot move to another member, it links to them."));
         }
 
         notes.Add(new("info", "Its process stops automatically. To add it again, move its data directory away and add it as a new member."));

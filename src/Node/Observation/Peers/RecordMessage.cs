@@ -125,6 +125,7 @@ internal static class FieldTypes
         [typeof(LateCommitsState)] = new SingleType<LateCommitsState>(
             Varint, (output, value) => output.WriteEnum((int)value), (input, _) => (LateCommitsState)input.ReadEnum(), default),
         [typeof(ResignationView)] = new OptionalType<ResignationView>(),
+        [typeof(DashboardView)] = new OptionalType<DashboardView>(),
         [typeof(StoreView)] = new NestedType<StoreView>(),
         [typeof(StorageView)] = new NestedType<StorageView>(),
         [typeof(WalView)] = new OptionalType<WalView>(),

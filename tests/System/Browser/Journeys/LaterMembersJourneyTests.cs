@@ -42,6 +42,7 @@ public sealed class LaterMembersJourneyTests(ChromiumFixture chromium)
         await Expect(asking.Page.Locator("#connection-links a")).ToHaveCountAsync(2);
         await Expect(asking.Page.Locator("dialog[open]")).ToBeVisibleAsync();
         await Expect(asking.Page.Locator(".serving__health")).ToBeHiddenAsync();
+        await Expect(asking.Page.Locator(".live")).ToBeHiddenAsync();
         await Expect(typing.Page.Locator("#connection-links a[target=_blank]")).ToHaveCountAsync(2);
         await Expect(typing.Page.Locator("textarea[name=value]")).ToHaveValueAsync("half-written");
         string link = await typing.Page.Locator("#connection-links a").First.GetAttributeAsync("href") ?? "";

@@ -19,11 +19,14 @@ public sealed class OtherHostJourneyTests(ChromiumFixture chromium)
     [InlineData(false, false)]
     [InlineData(true, false)]
     [InlineData(true, true)]
-    public async Task The_draft_and_the_session_move_along(bool hasUsers, bool losesTicket)
+    [InlineData(true, false, "from")]
+    [InlineData(true, false, "to")]
+    public async Task The_draft_and_the_session_move_along(bool hasUsers, bool losesTicket, string? release = null)
     {
-        await using var cluster = ServerCluster.Prepare(new ClusterOptions());
+        await using var cluster = ServerCluster.Prepare(new ClusterOptions { Program = release == "to" ? ServerProgram.Released() : ServerProgram.Target() });
+        cluster.Members[0].Program = release == "from" ? ServerProgram.Released() : ServerProgram.Target();
         await cluster.StartAsync();
-        ClusterMember first = await cluster.LeaderAsync();
+        ClusterMember first = release is null ? await cluster.LeaderAsync() : cluster.Members[0];
         Uri origin = new UriBuilder(first.Ports.ClientUrl) { Host = "localhost" }.Uri;
         if (hasUsers)
         {

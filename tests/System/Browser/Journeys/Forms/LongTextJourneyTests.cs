@@ -102,11 +102,18 @@ public sealed class LongTextJourneyTests(ChromiumFixture chromium) : ClusterTest
         await tab.EditAsync("app", "old");
         await SetAsync(tab.Value, Large);
 
-        using (await UseUpMemoryAsync(node))
+        // The node drops unfinished texts after 30 s. If a slow load takes the draft only after that, the attempt is repeated.
+        await Eventually.TrueAsync("a draft that waits for memory", async () =>
         {
+            using Connections held = await UseUpMemoryAsync(node);
             await tab.Page.ReloadAsync();
-            await Expect(tab.Note).ToContainTextAsync("Your draft is not shown yet");
-        }
+            IJSHandle outcome = await tab.Page.WaitForFunctionAsync(
+                $$"""
+                () => document.getElementById("input-note").textContent.includes("Your draft is not shown yet") ? "waits"
+                  : document.querySelector("{{Editor}}")?.value.length > 1000 && "shown"
+                """);
+            return await outcome.JsonValueAsync<string>() == "waits";
+        });
 
         await HasTextAsync(tab.Page, Large);
         await Expect(tab.Note).ToBeHiddenAsync();
