@@ -30,10 +30,12 @@ internal sealed class EarlierVersions(IKeyValueService keys, ILeaseService lease
     }
 
     /// <summary>Leaves out keys that have their earlier value and lease again, so that a repeated restore writes only what is missing.</summary>
+    /// <param name="isMasked">The values of masked keys are not compared, so these keys stay.</param>
     public async Task<IReadOnlyList<PlannedKey>> LeaveOutEqualAsync(
-        IReadOnlyList<PlannedKey> plannedKeys, long revision, long currentRevision, CallContext call)
+        IReadOnlyList<PlannedKey> plannedKeys, long revision, long currentRevision, Func<byte[], bool> isMasked, CallContext call)
     {
-        byte[][] changed = [.. plannedKeys.Where(static key => key.Change == PlannedChange.Changed).Select(static key => key.Key)];
+        bool MayBeEqual(PlannedKey key) => key.Change == PlannedChange.Changed || (key.Intended == PlannedChange.Changed && !isMasked(key.Key));
+        byte[][] changed = [.. plannedKeys.Where(MayBeEqual).Select(static key => key.Key)];
         List<Content?> earlier = await new KeyReader(keys, revision).ReadAsync(changed, Content.Of, call);
         List<Content?> current = await new KeyReader(keys, currentRevision).ReadAsync(changed, Content.Of, call);
         HashSet<byte[]> equal = [.. changed.Where((_, i) => earlier[i] == current[i])];

@@ -42,7 +42,7 @@ internal sealed class RestorePlanner(IKeyValueService keys, IKeyBrowserService b
             }
             while (cursor is not null);
 
-            IReadOnlyList<PlannedKey> differing = await versions.LeaveOutEqualAsync(plannedKeys, revision, currentRevision, call);
+            IReadOnlyList<PlannedKey> differing = await versions.LeaveOutEqualAsync(plannedKeys, revision, currentRevision, rules.IsMasked, call);
             return new BulkPlan(RunKind.Restore, currentRevision, await versions.AddToAsync(differing, revision, call))
             {
                 RestoredRevision = revision,

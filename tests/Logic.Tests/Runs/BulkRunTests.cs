@@ -128,6 +128,20 @@ public sealed class BulkRunTests
         Assert.Equal("a=1|b=2", Content);
     }
 
+    [Theory]
+    [InlineData("old", false, 0)]
+    [InlineData("new", false, 1)]
+    [InlineData("old", true, 1)]
+    public async Task A_forbidden_key_counts_in_a_restore_only_if_it_may_differ(string value, bool isMasked, int count)
+    {
+        _store.Put("k", "old");
+        long earlier = _store.Revision;
+        _store.Put("k", value);
+        PlannedKey key = new PlannedKey("k"u8.ToArray(), PlannedChange.Changed, _store.Revision, 0).ForbiddenUnless(isAllowed: false);
+        EarlierVersions versions = new(_keys, new FakeLeaseService());
+        Assert.Equal(count, (await versions.LeaveOutEqualAsync([key], earlier, _store.Revision, _ => isMasked, Call)).Count);
+    }
+
     [Fact]
     public async Task The_dry_run_marks_keys_that_cannot_be_written()
     {

@@ -135,6 +135,16 @@ public sealed class BulkPageTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_deletion_promises_no_undo_for_masked_keys()
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/secret/"u8.ToArray()] });
+        context.Store.Put("/secret/a", "word");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys?prefix=/secret/");
+        Choose(page, "Delete…");
+        Assert.Contains("cannot undo", page.WaitForElement(".undo-period").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Exports_leave_out_masked_values()
     {
         await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/secret/"u8.ToArray()] });
