@@ -204,7 +204,7 @@ public sealed class RunAnswerTests(SyncHost host) : IClassFixture<SyncHost>
     {
         await host.ResetAsync($"/app/password-1={new string('x', 800_000)}");
         await host.PutAsync($"/app/password-2={new string('x', 800_000)}", "/app/password-3=hunter2");
-        KeyScope secrets = KeyScope.Of("/app/password-"u8.ToArray());
+        var secrets = KeyScope.Of("/app/password-"u8.ToArray());
         BulkPlan move = await host.Bench.PlanAsync(new RunRequest.Copy(secrets, "/to/"u8.ToArray(), new CopyOptions(true, false, false)));
         string finish = $"POST runs/{(await host.Bench.RunAsync(move, steps: 2)).Mark}/finish";
 
