@@ -15,6 +15,9 @@ internal sealed class GitCheckout(string root, FileProblems problems, Func<strin
     private const string LinkMode = "120000";
     private const string SubmoduleMode = "160000";
 
+    /// <summary>After this warning, git lists the other files and exits with 0.</summary>
+    private const string UnreadableWarning = "warning: could not open directory";
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(2);
 
     /// <summary>A hook of git sets the first ones, which would replace the search for the repository. git needs no credentials.</summary>
@@ -105,10 +108,13 @@ internal sealed class GitCheckout(string root, FileProblems problems, Func<strin
         string[] setting = await RunAsync(prefix, ["config", "-z", "--default=false", "--get", "core.autocrlf"], cancellation);
         bool convertsAll = !(setting is [var value] && FlagText.TryParseBoolean(value, out bool isOn) && !isOn);
         HashSet<string> edited = [.. await RunAsync(prefix, ["ls-files", "-z", "--modified"], cancellation)];
-        foreach ((string[] fields, string name) in differing)
+        string[] attributes = await RunAsync(
+            prefix, ["check-attr", "-z", "--stdin", "filter"], cancellation, input: string.Concat(differing.Select(entry => entry.Name + '\0')));
+        foreach (((string[] fields, string name), string filter) in differing.Zip(attributes.Chunk(3), (entry, found) => (entry, found[^1])))
         {
-            bool isConverted = fields[2] == "attr/" ? convertsAll : fields[2] != "attr/-text";
-            if (isConverted || !edited.Contains(name))
+            // For a filtered file, the index has the line ends of a pointer or a ciphertext. Git LFS restores its content unchanged.
+            bool isConverted = filter != "lfs" && (fields[2] == "attr/" ? convertsAll : fields[2] != "attr/-text");
+            if (isConverted || (filter is "unspecified" or "unset" or "" && !edited.Contains(name)))
             {
                 problems.Add(FileProblems.LineEnds, prefix + name);
             }
@@ -118,9 +124,10 @@ internal sealed class GitCheckout(string root, FileProblems problems, Func<strin
     private static IEnumerable<(string[] Fields, string Name)> EntriesOf(string[] lines) =>
         lines.Select(line => line.Split('\t', 2)).Select(parts => (parts[0].Split(' ', StringSplitOptions.RemoveEmptyEntries), parts[^1]));
 
-    /// <summary>Returns the parts of the output between zero bytes.</summary>
+    /// <summary>Returns the parts of the output, each of which ends with a zero byte or with the output.</summary>
     /// <param name="mayFindNothing">Whether exit code 1 is a result.</param>
-    private async Task<string[]> RunAsync(string prefix, string[] arguments, CancellationToken cancellation, bool mayFindNothing = false)
+    private async Task<string[]> RunAsync(
+        string prefix, string[] arguments, CancellationToken cancellation, bool mayFindNothing = false, string input = "")
     {
         ProcessStartInfo start = new(FindGit(), arguments)
         {
@@ -128,6 +135,7 @@ internal sealed class GitCheckout(string root, FileProblems problems, Func<strin
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            Environment = { ["LC_ALL"] = "C" },
         };
         Array.ForEach(HiddenVariables, name => start.Environment.Remove(name));
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -136,13 +144,17 @@ internal sealed class GitCheckout(string root, FileProblems problems, Func<strin
         try
         {
             git.Start();
-            git.StandardInput.Close();
-            Task<string> errors = ReadAsync(git.StandardError.BaseStream, timeout.Token);
-            string output = await ReadAsync(git.StandardOutput.BaseStream, timeout.Token);
+            Task writing = WriteAsync(git.StandardInput.BaseStream, input, timeout.Token);
+            Task<string> reading = ReadAsync(git.StandardError.BaseStream, timeout.Token);
+            string[] parts = (await ReadAsync(git.StandardOutput.BaseStream, timeout.Token)).Split('\0');
             await git.WaitForExitAsync(timeout.Token);
-            return git.ExitCode == 0 || (mayFindNothing && git.ExitCode == 1)
-                ? output.Split('\0', StringSplitOptions.RemoveEmptyEntries)
-                : throw CannotAsk((await errors).Trim().ReplaceLineEndings(" ").Replace('\t', ' '));
+
+            // If git has not read its input, its exit code says so.
+            await writing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            string errors = await reading;
+            return (git.ExitCode == 0 || (mayFindNothing && git.ExitCode == 1)) && !errors.Contains(UnreadableWarning, StringComparison.Ordinal)
+                ? parts is [.. var whole, ""] ? whole : parts
+                : throw CannotAsk(errors.Trim().ReplaceLineEndings(" ").Replace('\t', ' '));
         }
         catch (Win32Exception error)
         {
@@ -153,6 +165,14 @@ internal sealed class GitCheckout(string root, FileProblems problems, Func<strin
             git.Kill(entireProcessTree: true);
             cancellation.ThrowIfCancellationRequested();
             throw CannotAsk("it takes too long, or lists too many files.");
+        }
+    }
+
+    private static async Task WriteAsync(Stream input, string text, CancellationToken cancellation)
+    {
+        await using (input)
+        {
+            await input.WriteAsync(Encoding.UTF8.GetBytes(text), cancellation);
         }
     }
 
