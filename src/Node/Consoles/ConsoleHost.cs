@@ -6,6 +6,7 @@ using WebEtcd.Dashboard;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Logic.Values;
 using WebEtcd.Logic.Work;
+using WebEtcd.Node.Api.Hubs;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Services.Browsing;
@@ -55,6 +56,9 @@ internal sealed class ConsoleHost : IAsyncDisposable
         _app = builder.Build();
         _app.Use(_gate.RunAsync);
         _app.UseRouting();
+
+        // The handler of live connections counts their memory for the caller that this finds.
+        _app.Use(NegotiationLimit.AdmitAsync);
         _app.MapDashboard();
     }
 
