@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
 using WebEtcd.Logic.Values;
 
@@ -9,7 +10,7 @@ namespace WebEtcd.Logic.Formatting;
 public sealed record FormatBreak(ValueFormat Format, bool IsUnchecked);
 
 /// <summary>The rule for a value's format, for all bulk operations and both editors. It finds changes that make a valid value invalid.</summary>
-internal static class SyntaxBreak
+internal static partial class SyntaxBreak
 {
     private const int MaxExtensionBytes = 12;
     private const int MaxDeclarationBytes = 256;
@@ -104,9 +105,13 @@ internal static class SyntaxBreak
             _ => Encoding.Latin1,
         };
         string start = encoding.GetString(value[..Math.Min(value.Length, MaxDeclarationBytes)]).TrimStart('\uFEFF');
-        string declaration = start.StartsWith("<?xml", StringComparison.Ordinal) ? start.Split("?>")[0] : "";
-        return declaration.Contains("encoding", StringComparison.Ordinal) && !declaration.Contains("utf-8", StringComparison.OrdinalIgnoreCase)
-            ? encoding
-            : null;
+        string declared = EncodingDeclaration().Match(start).Groups[1].Value.ToUpperInvariant();
+
+        // A declaration that contradicts the bytes is a fatal error, and UTF-16 needs its byte order mark.
+        bool isUtf16 = declared.StartsWith("UTF-16", StringComparison.Ordinal) || declared == "ISO-10646-UCS-2";
+        return declared is not ("" or "UTF-8" or "UTF8" or "US-ASCII" or "ASCII") && isUtf16 == (encoding is UnicodeEncoding) ? encoding : null;
     }
+
+    [GeneratedRegex("""^<\?xml\s[^>]*?encoding\s*=\s*["']([^"'>]+)["']""")]
+    private static partial Regex EncodingDeclaration();
 }

@@ -64,6 +64,11 @@ public sealed class SyntaxBreakTests
     [InlineData("a.xml", "<?xml version='1.0' encoding='ISO-8859-1'?><Köln/>", "iso-8859-1", false)]
     [InlineData("a.xml", "<?xml version='1.0' encoding='UTF-16'?><Köln/>", "utf-16", false)]
     [InlineData("a.xml", "<?xml version='1.0' encoding='UTF-16'?><Köln/>", "utf-16BE", false)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding = \"latin1\"?><Köln/>", "iso-8859-1", false)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='UTF-16'?><a>Köln</a>", "iso-8859-1", true)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='us-ascii'?><a>Köln</a>", "iso-8859-1", true)]
+    [InlineData("a.xml", "<?xml version='1.0' encoding='ISO-8859-1'?><a>Köln</a>", "utf-16", true)]
+    [InlineData("a.xml", "<?xml-stylesheet href='encoding.xsl'?><a>Köln</a>", "iso-8859-1", true)]
     [InlineData("a.txt", "Köln", "iso-8859-1", false)]
     public void Another_encoding_breaks_a_value_in_UTF8_unless_XML_declares_it(string name, string text, string encodingName, bool breaks)
     {
