@@ -28,7 +28,7 @@ public enum PlannedChange
     /// <summary>The restored version of the key had a lease, which has ended.</summary>
     LeaseEnded,
 
-    /// <summary>The key belonged to a lock or an election, and was deleted while its lease lives.</summary>
+    /// <summary>The key belonged to a lock or an election, and has lost its lease or was deleted while that lease lives.</summary>
     LockReleased,
 
     /// <summary>The key was changed after the change that the plan undoes, or after the dry run of the run that it finishes.</summary>

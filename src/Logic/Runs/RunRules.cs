@@ -62,9 +62,14 @@ internal sealed record RunRules(LeaseRule Leases, bool RefusesInvalid)
 
     private PlannedKey Apply(PlannedKey key, BulkPlan plan, KeyRules rights)
     {
-        bool isLock = QueueKey.TryName(key.Key, key.CurrentLease, out _)
-            || QueueKey.TryName(key.Source, key.SourceLease, out _)
-            || QueueKey.TryName(key.Key, key.Lease ?? 0, out _);
+        bool becomesLock = QueueKey.TryName(key.Key, key.Lease ?? 0, out _);
+        if (becomesLock && key.CurrentLease == 0)
+        {
+            // It has no lease now, so leaving it alone makes the run partial.
+            return key with { Change = PlannedChange.LockReleased, Intended = null, Needs = null };
+        }
+
+        bool isLock = becomesLock || QueueKey.TryName(key.Key, key.CurrentLease, out _) || QueueKey.TryName(key.Source, key.SourceLease, out _);
         PlannedKey Spared() => key with { Change = PlannedChange.Leased, Intended = null, Needs = null, IsLock = isLock };
 
         if (key.CurrentLease != 0 && Leases is LeaseRule.SpareAll or LeaseRule.Prune)

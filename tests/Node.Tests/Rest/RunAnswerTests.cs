@@ -150,7 +150,8 @@ public sealed class RunAnswerTests(SyncHost host) : IClassFixture<SyncHost>
         string held = await host.LockAsync("/app/jobs");
         long earlier = await host.PutAsync();
         await host.PutAsync($"{held}=plain");
-        Assert.Equal([$"{held} leased lock:True"], (await host.SendAsync($"POST restore//app?revision={earlier}")).Keys);
+        SyncAnswer restored = await host.SendAsync($"POST restore//app?revision={earlier}");
+        Assert.Equal(($"{held} lockReleased", "True"), (Assert.Single(restored.Keys), restored["partial"]));
     }
 
     [Fact]
@@ -191,11 +192,27 @@ public sealed class RunAnswerTests(SyncHost host) : IClassFixture<SyncHost>
     }
 
     [Fact]
-    public async Task A_replacement_that_alters_a_secret_and_its_name_does_not_reveal_it_in_changes()
+    public async Task A_replacement_that_alters_a_secret_and_its_name_does_not_reveal_it_in_changes_or_its_undo()
     {
         await host.ResetAsync("""/app/a={"password":"hunter2-sword"}""");
-        await host.SendAsync("POST replace//app", """{"find":"sword","with":"x"}""");
+        string run = (await host.SendAsync("POST replace//app", """{"find":"sword","with":"x"}"""))["run"]!;
         Assert.DoesNotContain("hunter2", (await host.SendAsync("GET changes//app/a?limit=1&diff")).Text);
+        Assert.DoesNotContain("hunter2", (await host.SendAsync($"POST runs/{run}/undo?dryRun")).Text);
+        Assert.Contains("hunter2-x", (await host.SendAsync($"POST runs/{run}/undo?dryRun&secrets")).Text);
+    }
+
+    [Fact]
+    public async Task The_undo_of_a_move_hides_the_secret_under_both_names()
+    {
+        await host.ResetAsync("/app/password-1=hunter2");
+        var secrets = KeyScope.Of("/app/password-"u8.ToArray());
+        BulkPlan move = await host.Bench.PlanAsync(new RunRequest.Copy(secrets, "/to/"u8.ToArray(), new CopyOptions(true, false, false)));
+        string undo = $"POST runs/{(await host.Bench.RunAsync(move)).Mark}/undo?dryRun";
+
+        SyncAnswer hidden = await host.SendAsync(undo);
+        Assert.Equal(["/app/password-1 create", "/to/1 delete"], hidden.Keys);
+        Assert.DoesNotContain("hunter2", hidden.Text);
+        Assert.Contains("-hunter2", (await host.SendAsync(undo + "&secrets")).Text);
     }
 
     [Fact]

@@ -131,6 +131,7 @@ internal sealed class BulkCall(RunService runs, ValueHistory history, RestCall c
     private async Task<AdmittedPlan> AdmitAsync(BulkPlan plan)
     {
         DiffAllowance diffs = new(history.Ledger, _showsSecrets);
+        bool undoesReplacement = RunMark.TryParse(plan.Action?.UndoRun)?.Kind == RunKind.Replace;
         List<(PlannedKey, string[]?)> listed = [];
         foreach (PlannedKey key in plan.Keys.Where(key => key.Change != PlannedChange.Unchanged || plan.Removes))
         {
@@ -138,7 +139,15 @@ internal sealed class BulkCall(RunService runs, ValueHistory history, RestCall c
             if (IsDryRun && !diffs.IsSpent && (plan.IsWritten(key) || key.Change is PlannedChange.Kept or PlannedChange.Forbidden))
             {
                 (ByteString? before, ByteString? after) = await plan.ReadValuesAsync(key, history, call.Context);
-                byte[][] names = key.Source is { } source ? [key.Key, source] : [key.Key];
+                if (undoesReplacement && !_showsSecrets)
+                {
+                    // Here the current value was made from the restored one.
+                    (after, before) = await history.Ledger.InterpretAsync(
+                        () => HiddenPair.Of(key.Key, before: after, after: before, isReplacement: true), call.Context);
+                }
+
+                // In the undo of a move, the value returns to the key that this one needs.
+                byte[][] names = (key.Source ?? key.Needs) is { } other ? [key.Key, other] : [key.Key];
                 lines = await diffs.CompareAsync(names, before, after, isReplacement: plan.Kind == RunKind.Replace, call.Context);
             }
 
