@@ -63,7 +63,7 @@ internal sealed class ConfigurationKeys(string prefix, bool expandJson) : ISetti
         }
 
         // Decodes as AddJsonFile does: a byte order mark names the encoding, and invalid bytes become replacement characters.
-        using StreamReader reader = new(new MemoryStream(entry.Value.Bytes.ToArray()));
+        using StreamReader reader = new(new ReadOnlyMemoryStream(entry.Value.Bytes));
         string text = reader.ReadToEnd();
         try
         {

@@ -10,7 +10,7 @@ internal sealed class ClientCertificate
     private const int CheckMilliseconds = 1_000;
     private readonly string _certificateFile;
     private readonly string _keyFile;
-    private readonly object _gate = new();
+    private readonly Lock _gate = new();
     private SslStreamCertificateContext _current;
     private FileContents _currentContents;
     private long _checkedAt;

@@ -88,15 +88,12 @@ internal sealed class ClientTelemetry : IDisposable
         _activity.Dispose();
     }
 
-    private static Histogram<double> CreateDuration()
-    {
-        const string name = "db.client.operation.duration", unit = "s", description = "Duration of calls to the cluster, with all retries.";
-#if NET9_0_OR_GREATER
-        return Meter.CreateHistogram(name, unit, description, null, new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10] });
-#else
-        return Meter.CreateHistogram<double>(name, unit, description);
-#endif
-    }
+    private static Histogram<double> CreateDuration() => Meter.CreateHistogram(
+        "db.client.operation.duration",
+        unit: "s",
+        "Duration of calls to the cluster, with all retries.",
+        tags: null,
+        new InstrumentAdvice<double> { HistogramBucketBoundaries = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10] });
 
     private TagList Tags()
     {

@@ -80,12 +80,7 @@ internal static class PemFiles
     {
         using (certificate)
         {
-            byte[] pkcs12 = certificate.Export(X509ContentType.Pkcs12);
-#if NET9_0_OR_GREATER
-            return X509CertificateLoader.LoadPkcs12(pkcs12, null);
-#else
-            return new X509Certificate2(pkcs12);
-#endif
+            return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), null);
         }
     }
 

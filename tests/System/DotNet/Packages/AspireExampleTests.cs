@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using WebEtcd.Client;
 using WebEtcd.SystemTests.Harness;
 using WebEtcd.SystemTests.Packages;
@@ -9,7 +10,7 @@ namespace WebEtcd.SystemTests.DotNet.Packages;
 /// <summary>The example of the package for Aspire, built outside the checkout. It starts a node, and then a program that gets the node's address.</summary>
 public sealed class AspireExampleTests
 {
-    private const string Version = "13.6.5";
+    private const string Version = "17.0.0";
     private const string Console = """<PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable></PropertyGroup>""";
 
     /// <summary>Errors of a build that cannot download Aspire's programs, which no other test needs.</summary>
@@ -35,8 +36,7 @@ public sealed class AspireExampleTests
         start.Environment["ASPIRE_ALLOW_UNSECURED_TRANSPORT"] = "true";
         start.Environment["TOLD"] = directory["told"];
         using Process application = Process.Start(start)!;
-        Task<string> output = application.StandardOutput.ReadToEndAsync();
-        Task<string> errors = application.StandardError.ReadToEndAsync();
+        Task<(string, string)> output = application.ReadAllTextAsync();
         try
         {
             // Aspire builds the shop before it starts it.
@@ -54,9 +54,9 @@ public sealed class AspireExampleTests
         finally
         {
             // When it is stopped, it stops the processes that it has started.
-            await CommandRun.OfAsync("kill", ["-TERM", $"{application.Id}"]);
+            application.Signal(PosixSignal.SIGTERM);
             await application.WaitForExitAsync();
-            TestContext.Current.TestOutputHelper?.WriteLine(await output + await errors);
+            TestContext.Current.TestOutputHelper?.WriteLine($"{await output}");
         }
     }
 
