@@ -123,7 +123,7 @@ internal static class SavedAnswers
         : throw IncompleteList();
 
     private static byte[] Base64Of(JsonElement text) =>
-        text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out byte[]? bytes) ? bytes : throw NotBase64();
+        (text.ValueKind == JsonValueKind.String ? Base64Text.Decode(text.GetString()) : null) ?? throw NotBase64();
 
     /// <summary>Returns an undefined element if there is no such member.</summary>
     private static JsonElement Member(JsonElement element, string name) =>

@@ -1,10 +1,8 @@
 using System.Buffers.Binary;
-using System.IO.Compression;
-using System.IO.Hashing;
 
 namespace WebEtcd.Logic.Files;
 
-/// <summary>Finds damage in a zip. The runtime's reader checks no names, and only the content that it has read to its end.</summary>
+/// <summary>Finds damaged names in a zip, which the runtime's reader does not check.</summary>
 internal static class ZipChecks
 {
     // Sizes of the fixed parts of the records, and positions in them.
@@ -18,9 +16,6 @@ internal static class ZipChecks
 
     /// <summary>Stands for an offset that is written in a field of Zip64.</summary>
     private const uint Elsewhere = uint.MaxValue;
-
-    public static bool IsIntact(ZipArchiveEntry entry, ReadOnlySpan<byte> content) =>
-        Crc32.HashToUInt32(content) == entry.Crc32 && content.Length == entry.Length;
 
     /// <summary>No checksum covers a name, but a zip has each name twice: in its directory, and before the file's content.</summary>
     public static bool HasIntactNames(ReadOnlySpan<byte> zip)

@@ -164,6 +164,9 @@ internal static class ZipKeys
 
     private static InvalidDataException Damaged() => new("This zip is damaged or incomplete, or uses a compression that is not supported.");
 
+    private static InvalidDataException Damaged(ZipArchiveEntry entry) =>
+        new($"In this zip, {entry.FullName} is damaged, or uses a compression that is not supported.");
+
     private static void AddFile(ZipArchive zip, string path, byte[] content)
     {
         using Stream stream = zip.CreateEntry(path).Open();
@@ -204,13 +207,13 @@ internal static class ZipKeys
         }
         catch (InvalidDataException)
         {
-            throw Damaged();
+            // The reader also checks the checksum, at the end of the content.
+            throw Damaged(entry);
         }
 
-        byte[] bytes = content.Length <= mostBytes ? content.ToArray() : throw new InvalidDataException($"{entry.FullName} is too large.");
-        return ZipChecks.IsIntact(entry, bytes)
-            ? bytes
-            : throw new InvalidDataException($"This zip is damaged: the checksum of {entry.FullName} is wrong.");
+        return content.Length > mostBytes ? throw new InvalidDataException($"{entry.FullName} is too large.")
+            : content.Length == entry.Length ? content.ToArray()
+            : throw Damaged(entry);
     }
 
     /// <summary>Searches the paths, because a list of all folders would grow with the square of their depth.</summary>

@@ -65,7 +65,7 @@ internal sealed class S3Upload(S3Calls calls)
             UploadId = _uploadId,
             PartNumber = _parts.Count + 1,
             PartSize = part.Length,
-            InputStream = StreamOf(part),
+            InputStream = new ReadOnlyMemoryStream(part),
             MD5Digest = ChecksumOf(part),
             UseChunkEncoding = false,
         };
@@ -82,7 +82,7 @@ internal sealed class S3Upload(S3Calls calls)
             {
                 BucketName = _file.Bucket,
                 Key = _file.Path,
-                InputStream = StreamOf(lastPart),
+                InputStream = new ReadOnlyMemoryStream(lastPart),
                 MD5Digest = ChecksumOf(lastPart),
                 UseChunkEncoding = false,
             };
@@ -94,11 +94,6 @@ internal sealed class S3Upload(S3Calls calls)
         CompleteMultipartUploadRequest join = new() { BucketName = _file.Bucket, Key = _file.Path, UploadId = _uploadId, PartETags = _parts };
         await calls.SendAsync((client, timeout) => client.CompleteMultipartUploadAsync(join, timeout), S3Deadlines.Join, cancellation);
     }
-
-    private static MemoryStream StreamOf(ReadOnlyMemory<byte> part) =>
-        System.Runtime.InteropServices.MemoryMarshal.TryGetArray(part, out ArraySegment<byte> bytes)
-            ? new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count, writable: false)
-            : new MemoryStream(part.ToArray());
 
     /// <summary>Returns the MD5 of a part, since all stores support MD5, and buckets with a retention period require it.</summary>
     [SuppressMessage("Security", "CA5351", Justification = "It only detects transmission errors; encryption authenticates the content.")]

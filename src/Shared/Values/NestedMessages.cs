@@ -21,7 +21,7 @@ public static class NestedMessages
         catch (InvalidProtocolBufferException error) when (IsTooDeep(error))
         {
             // Only the stream parser accepts a higher limit, but it allocates 4 KB for each message.
-            using var stream = new MemoryStream(message.ToArray(), writable: false);
+            using var stream = new ReadOnlySequenceStream(message);
             using var input = CodedInputStream.CreateWithLimits(stream, int.MaxValue, maxRecursion);
             return parser.ParseFrom(input);
         }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text;
 using WebEtcd.Logic.Files;
 using WebEtcd.Logic.Formatting;
@@ -53,6 +54,21 @@ public sealed class DamagedFileTests
     [InlineData(KeyFileFormat.Env)]
     [InlineData(KeyFileFormat.Zip)]
     public Task Changed_exports_are_read_or_refused(KeyFileFormat format) => ChangeAsync(KeyFiles.NameOf(format, []), KeyFiles.Write(format, Values));
+
+    [Fact]
+    public void A_wrong_checksum_names_its_file()
+    {
+        using MemoryStream file = new();
+        using (ZipArchive archive = new(file, ZipArchiveMode.Create))
+        {
+            using Stream entry = archive.CreateEntry("app/port", CompressionLevel.NoCompression).Open();
+            entry.Write("5432"u8);
+        }
+
+        byte[] zip = file.ToArray();
+        zip[zip.AsSpan().IndexOf("5432"u8)]++;
+        Assert.Contains("app/port is damaged", Assert.Throws<InvalidDataException>(() => KeyFiles.Read("a.zip", zip)).Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void No_changed_bit_of_a_zip_changes_its_keys()

@@ -33,7 +33,7 @@ public sealed class GzipMessagesTests
         Assert.Equal([.. Content, .. Content], Decompress([.. whole, .. whole]));
     }
 
-    /// <summary>The decompressor reads its input in blocks of 8 KiB, and the node its output in blocks of 16 KiB.</summary>
+    /// <summary>The node takes the output in blocks of 16 KiB.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(8100)]
@@ -41,6 +41,27 @@ public sealed class GzipMessagesTests
     public void A_whole_stream_is_read_wherever_it_ends(int firstLength) => Assert.All(
         Enumerable.Range(firstLength, 120),
         length => Assert.Equal(length, Decompress(Compress(new byte[length], CompressionLevel.NoCompression)).Length));
+
+    [Fact]
+    public void A_changed_bit_of_the_checksum_is_refused()
+    {
+        byte[] message = Compress(Content, CompressionLevel.Optimal);
+        message[^5] ^= 1;
+        AssertRefused(message);
+    }
+
+    [Fact]
+    public void A_message_is_read_wherever_the_buffers_split_it()
+    {
+        byte[] whole = Compress(Content, CompressionLevel.Optimal);
+        byte[] two = [.. whole, .. whole];
+        for (int split = 0; split <= two.Length; split++)
+        {
+            Segment last = new(two.AsMemory(split), split, null);
+            ReadOnlySequence<byte> message = new(new Segment(two.AsMemory(0, split), 0, last), 0, last, last.Memory.Length);
+            Assert.Equal([.. Content, .. Content], GzipMessages.Decompress(message, Limit).ToArray());
+        }
+    }
 
     [Fact]
     public void The_limit_counts_only_the_message()
@@ -65,5 +86,10 @@ public sealed class GzipMessagesTests
         }
 
         return output.ToArray();
+    }
+
+    private sealed class Segment : ReadOnlySequenceSegment<byte>
+    {
+        public Segment(ReadOnlyMemory<byte> bytes, long start, Segment? next) => (Memory, RunningIndex, Next) = (bytes, start, next);
     }
 }

@@ -169,6 +169,11 @@ public sealed class CredentialRoutesTests : IAsyncLifetime
 
     [Fact]
     [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_folder_in_base64_may_have_unused_bits() =>
+        Assert.Equal("/app/", (await SendAsync("POST", "tokens", Alice, """{"name":"a","folder64":"L2FwcC9="}"""))["folder"]);
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
     public async Task A_request_that_may_mean_a_narrower_token_creates_none()
     {
         string[] bodies =

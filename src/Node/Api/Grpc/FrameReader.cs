@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.IO.Compression;
 using System.IO.Pipelines;
-using System.Security.Cryptography;
 using Google.Protobuf;
 using WebEtcd.Http2;
 using WebEtcd.Node.Api.Counting;
@@ -285,75 +283,4 @@ internal readonly record struct FrameHeader(byte Flag, uint Length)
     }
 
     private static FrameHeader Decode(ReadOnlySpan<byte> bytes) => new(bytes[0], BinaryPrimitives.ReadUInt32BigEndian(bytes[1..]));
-}
-
-/// <summary>Compresses and decompresses messages with gzip, the only supported encoding.</summary>
-internal static class GzipMessages
-{
-    public const string Name = "gzip";
-
-    private const int ChunkBytes = 16 * 1024;
-
-    /// <summary>
-    /// <see cref="GZipStream"/> takes the end of its input for the end of the stream, and ignores bytes after the stream. So a further gzip
-    /// member with this content is appended to each message. The output ends with it only if the message is whole.
-    /// </summary>
-    private static readonly byte[] EndMark = RandomNumberGenerator.GetBytes(16);
-    private static readonly byte[] CompressedEndMark = Compress(EndMark).ToArray();
-
-    private static readonly EtcdError NotWhole = GrpcProtocolErrors.BadCompression("it is not a whole gzip stream");
-
-    /// <summary>The size of a message after decompression, as its last four bytes name it; at most the limit.</summary>
-    public static long BytesOf(in ReadOnlySequence<byte> compressed, int limitBytes)
-    {
-        Span<byte> size = stackalloc byte[sizeof(uint)];
-        compressed.Slice(Math.Max(0, compressed.Length - size.Length)).CopyTo(size);
-        return Math.Max(compressed.Length, Math.Min(BinaryPrimitives.ReadUInt32LittleEndian(size), limitBytes));
-    }
-
-    /// <summary>Decompresses a message, and stops at the limit.</summary>
-    /// <exception cref="EtcdException">The message is not whole gzip, or exceeds the limit.</exception>
-    public static ReadOnlySequence<byte> Decompress(in ReadOnlySequence<byte> compressed, int limitBytes)
-    {
-        var output = new ArrayBufferWriter<byte>(ChunkBytes);
-        try
-        {
-            byte[] marked = new byte[compressed.Length + CompressedEndMark.Length];
-            compressed.CopyTo(marked);
-            CompressedEndMark.CopyTo(marked, compressed.Length);
-            using var input = new MemoryStream(marked, writable: false);
-            using var gzip = new GZipStream(input, CompressionMode.Decompress);
-            while (true)
-            {
-                int read = gzip.Read(output.GetSpan(ChunkBytes));
-                if (read == 0)
-                {
-                    return !compressed.IsEmpty && output.WrittenSpan.EndsWith(EndMark)
-                        ? new ReadOnlySequence<byte>(output.WrittenMemory[..^EndMark.Length])
-                        : throw new EtcdException(NotWhole);
-                }
-
-                output.Advance(read);
-                if (output.WrittenCount - EndMark.Length > limitBytes)
-                {
-                    throw new EtcdException(GrpcProtocolErrors.TooLargeDecompressed(limitBytes));
-                }
-            }
-        }
-        catch (InvalidDataException)
-        {
-            throw new EtcdException(NotWhole);
-        }
-    }
-
-    public static ReadOnlyMemory<byte> Compress(ReadOnlySpan<byte> message)
-    {
-        var output = new MemoryStream(message.Length / 2);
-        using (var gzip = new GZipStream(output, CompressionLevel.Fastest, leaveOpen: true))
-        {
-            gzip.Write(message);
-        }
-
-        return output.GetBuffer().AsMemory(0, (int)output.Length);
-    }
 }

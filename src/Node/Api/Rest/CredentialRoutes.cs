@@ -96,7 +96,7 @@ internal sealed class CredentialRoutes(ICredentialService credentials, TimeProvi
         {
             (null, null) => null,
             ({ } text, null) => Encoding.UTF8.GetBytes(text),
-            (null, { } base64) when System.Buffers.Text.Base64.IsValid(base64) => Convert.FromBase64String(base64),
+            (null, { } base64) when Base64Text.Decode(base64) is { } bytes => bytes,
             _ => throw JsonFields.Invalid("'folder64' must be base64, and cannot be given together with 'folder'"),
         };
 
