@@ -101,6 +101,30 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         return (await connection.CallAsync(SourceMethods.Range, newer, cancellation)).Kvs.Count > 0;
     }
 
+    public Task<bool> HasDeletionAsync(long afterRevision, long lastRevision, CancellationToken cancellation) => connection.RunAsync(
+        async (calls, options) =>
+        {
+            using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> watch = calls.AsyncDuplexStreamingCall(SourceMethods.Watch, null, options);
+            WatchCreateRequest create = new() { Key = AllKeys, RangeEnd = AllKeys, StartRevision = afterRevision + 1, PrevKv = true, Fragment = true };
+            await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, options.CancellationToken);
+            await foreach (WatchResponse response in watch.ResponseStream.ReadAllAsync(options.CancellationToken))
+            {
+                // The leases of the former clients expire there, which is no write of a client.
+                if (response.Events.Any(static change => change is { Type: Event.Types.EventType.Delete, PrevKv.Lease: 0 }))
+                {
+                    return true;
+                }
+
+                if (response.CompactRevision > 0 || (response is { Fragment: false, Events: [.., var last] } && last.Kv.ModRevision >= lastRevision))
+                {
+                    return false;
+                }
+            }
+
+            throw new FollowSourceException($"{Name} ended the watch.");
+        },
+        cancellation);
+
     public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation)
     {
         var key = ByteString.CopyFromUtf8(new string('x', maxRequestBytes + MessageOverheadBytes));

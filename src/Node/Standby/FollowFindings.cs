@@ -40,9 +40,19 @@ internal sealed class FollowFindings(IFollowService follow, NodeOptions options)
                     FindingLevel.Warning,
                     FindingCodes.SourceHasLateKeys,
                     "The old cluster has writes that this one lacks",
-                    FormattableString.Invariant($"Keys were put on {status.Source} after revision {takenOver}, at which this cluster took over."),
+                    FormattableString.Invariant(
+                        $"Keys were put or deleted on {status.Source} after revision {takenOver}, at which this cluster took over."),
                     FormattableString.Invariant($"Keep the old cluster's data. Run `etcdctl watch --prefix '' --rev={takenOver + 1}` against it ")
                         + "to list those writes, and repeat the needed ones here. This warning stays until the --follow flags are removed.");
+            }
+            else if (status.SourceRefusal is { } refusal)
+            {
+                yield return new Finding(
+                    FindingLevel.Warning,
+                    FindingCodes.SourceUnreachable,
+                    "This cluster cannot check the old cluster",
+                    $"The old cluster runs, but refuses the check for writes that it got after the takeover: {refusal}",
+                    "Correct the login or the certificate in the --follow flags. Until then, keep the old cluster's data.");
             }
 
             yield break;

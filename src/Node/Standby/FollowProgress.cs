@@ -26,8 +26,11 @@ internal sealed record FollowProgress(
 
     public SourceWrites SourceWrites { get; init; }
 
-    /// <summary>The revision of the last takeover after which a key was put on the source; 0 for none.</summary>
+    /// <summary>The revision of the last takeover after which clients have changed the source; 0 for none.</summary>
     public long PutAfterRevision { get; init; }
+
+    /// <summary>Why the source has refused the last check, although it answers; null if it has not.</summary>
+    public string? Refusal { get; init; }
 
     /// <summary>Takes over the leader's knowledge. A leader that has just started may be unable to find the source's late keys again.</summary>
     public FollowProgress Adopt(FollowProgress leaders) => leaders with { PutAfterRevision = Math.Max(PutAfterRevision, leaders.PutAfterRevision) };
@@ -44,6 +47,7 @@ internal sealed record FollowProgress(
             TakeOverId = TakeOverId,
             SourceWrites = (int)SourceWrites,
             PutAfterRevision = PutAfterRevision,
+            Refusal = Refusal ?? "",
             Steps = { Steps.Select(static step => new TakeOverStepMessage { Name = step.Name, State = (int)step.State, Detail = step.Detail }) },
         };
         if (SourceSeenAt is { } seenAt)
@@ -77,6 +81,7 @@ internal sealed record FollowProgress(
     {
         SourceWrites = (SourceWrites)message.SourceWrites,
         PutAfterRevision = message.PutAfterRevision,
+        Refusal = TextOrNull(message.Refusal),
     };
 
     private static long AgeMs(DateTimeOffset at, DateTimeOffset now) => Math.Max(0, (long)(now - at).TotalMilliseconds);

@@ -48,7 +48,7 @@ internal sealed class FollowService(
                 PhaseOf(cluster.CurrentPhase),
                 cluster.Follow?.Source ?? source.Name,
                 cluster.Revision,
-                isSeparate ? known.SourceRevision : Math.Max(known.SourceRevision, cluster.Revision),
+                isSeparate || known.SourceSeenAt is null ? known.SourceRevision : Math.Max(known.SourceRevision, cluster.Revision),
                 cluster.Time.GetUtcNow() - sourceAge,
                 known.CopiedShare,
                 sourceAge < MaxSampleAge && known.SourceRevision > takenOver ? known.SourceWritesPerSecond : 0,
@@ -61,7 +61,8 @@ internal sealed class FollowService(
                 HasOtherHistory = stop is not null,
                 IsSourceAnswering = sourceAge < MaxSampleAge,
                 SourceWrites = known.SourceWrites,
-                PutAfterRevision = known.PutAfterRevision == takenOver ? takenOver : 0,
+                SourceRefusal = known.Refusal,
+                PutAfterRevision = known.PutAfterRevision == takenOver || cluster.Follow?.LateAfterRevision == takenOver ? takenOver : 0,
             };
         }
     }

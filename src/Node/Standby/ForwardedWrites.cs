@@ -58,8 +58,9 @@ internal sealed class WriteForwarder(SourceConnection source, Func<bool> isCopy,
                 }
             }
         }
-        catch (SourceRefusalException refusal)
+        catch (SourceRefusalException refusal) when (!refusal.IsAccessDenied)
         {
+            // A refused login is that of this cluster. Its client must not take it for its own.
             throw new EtcdException(refusal.Error);
         }
         catch (FollowSourceException error)

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
 using Google.Protobuf;
+using Grpc.Core;
+using WebEtcd.Shared.Connections;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 
@@ -28,6 +30,9 @@ internal interface IFollowSource : IAsyncDisposable
 
     /// <summary>Whether a key exists that was put after this revision. etcd reads all keys for the answer.</summary>
     Task<bool> HasKeyAfterAsync(long revision, CancellationToken cancellation);
+
+    /// <summary>Whether a key without a lease was deleted after a revision, up to another one. False where that history is compacted.</summary>
+    Task<bool> HasDeletionAsync(long afterRevision, long lastRevision, CancellationToken cancellation);
 
     /// <summary>Whether the source's limit of a request is above this one. False if it does not answer. Changes nothing.</summary>
     Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation);
@@ -106,6 +111,10 @@ internal sealed record SourceChanges(IReadOnlyList<Event> Events, long Revision)
 /// <summary>A call to the source has failed. The message says why, and names the endpoint.</summary>
 internal class FollowSourceException(string message, Exception? inner = null) : Exception(message, inner)
 {
+    /// <summary>Whether the source runs, and has refused the call, the user or the certificate of this cluster.</summary>
+    public bool IsRefusal => this is SourceRefusalException
+        || CertificateRefusalHandler.FindHint((InnerException as RpcException)?.Status.DebugException) is not null;
+
     /// <summary>Whether no process listens at the address, as opposed to an address that does not answer.</summary>
     public bool IsConnectionRefused => GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
 }

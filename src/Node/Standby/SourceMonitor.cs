@@ -12,7 +12,9 @@ internal sealed class SourceMonitor(
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly Queue<(TimeSpan At, long Revision)> _samples = new();
-    private readonly LateKeyCheck _lateKeys = new(source, progress);
+    private readonly LateKeyCheck _lateKeys = new(
+        source, progress, (seen, change, cancellation) => cluster.ChangePhaseAsync(seen, revision: 0, change, cancellation));
+
     private bool _isIndependent;
 
     /// <exception cref="FollowSourceException">The source does not answer.</exception>
@@ -26,13 +28,18 @@ internal sealed class SourceMonitor(
             {
                 await CheckAsync(cancellation);
             }
-            catch (SourceRefusalException refusal) when (refusal.IsAccessDenied)
+            catch (FollowSourceException error)
             {
-                await users.CloseAsync(refusal.Message, cancellation);
+                progress.Update(now => now with { Refusal = error.IsRefusal ? error.Message : null });
+                if (error is SourceRefusalException { IsAccessDenied: true })
+                {
+                    await users.CloseAsync(error.Message, cancellation);
+                }
+
                 throw;
             }
 
-            progress.Update(static now => now with { CheckProblem = null });
+            progress.Update(static now => now with { CheckProblem = null, Refusal = null });
             await Task.Delay(Interval, cluster.Time, cancellation);
         }
     }

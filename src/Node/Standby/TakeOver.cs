@@ -2,6 +2,7 @@ using System.Globalization;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
+using WebEtcd.Shared.Values;
 using Phase = WebEtcd.Shared.Protos.FollowTables.Types.Phase;
 
 namespace WebEtcd.Node.Standby;
@@ -36,6 +37,8 @@ internal sealed partial class TakeOver(
 
     /// <summary>Whether the last revisions are compared after this cluster accepts writes. The histories before them were equal.</summary>
     private bool _comparesAfterwards;
+
+    private string LeaseCount => Units.Plural(cluster.Machine.Leases.Count, "lease", "leases");
 
     /// <summary>Waits for takeovers, and carries them out.</summary>
     /// <exception cref="EtcdException">This member does not lead any more, or its quorum is lost.</exception>
@@ -122,7 +125,7 @@ internal sealed partial class TakeOver(
                 }
 
                 await _leases.CopyAsync(cancellation);
-                return string.Create(CultureInfo.InvariantCulture, $"{cluster.Machine.Leases.Count} leases");
+                return LeaseCount;
             });
             if (!_comparesAfterwards)
             {
@@ -148,7 +151,7 @@ internal sealed partial class TakeOver(
             }
         }
 
-        throw new FollowSourceException($"Clients still write to {source.Name}. Stop them, or take over with --fence.");
+        throw new FollowSourceException($"Clients still write to {source.Name}. Stop them, or let the takeover fence it (--fence).");
     }
 
     /// <summary>Returns the users from before the fence; null if an earlier leader has set it.</summary>
@@ -174,7 +177,7 @@ internal sealed partial class TakeOver(
                 before = await users.CopyNewestAsync(cancellation);
                 await WaitForAsync((await ReadSourceAsync(follow, cancellation)).Revision, cancellation);
                 RequireReady();
-                return string.Create(CultureInfo.InvariantCulture, $"copied users and {cluster.Machine.Leases.Count} leases; the histories are {comparison}");
+                return $"copied users and {LeaseCount}; the histories are {comparison}";
             });
         }
 
@@ -226,7 +229,7 @@ internal sealed partial class TakeOver(
         }
 
         throw new FollowSourceException(string.Create(
-            CultureInfo.InvariantCulture, $"Clients still write to {source.Name} (new revisions in the last {QuietTime.TotalSeconds} s: {changes}). Stop them, or take over with --fence."));
+            CultureInfo.InvariantCulture, $"Clients still write to {source.Name} (new revisions in the last {QuietTime.TotalSeconds} s: {changes}). Stop them, or let the takeover fence it (--fence)."));
     }
 
     private async Task<SourceState> ReadSourceAsync(FollowTables follow, CancellationToken cancellation)

@@ -80,7 +80,10 @@ public sealed record FollowStatus(
     /// <summary>By the source's last answer.</summary>
     public SourceWrites SourceWrites { get; init; }
 
-    /// <summary>The revision of the takeover, if a key was put on the source after it; otherwise 0.</summary>
+    /// <summary>Why the source refuses this cluster, although it runs; null if it does not.</summary>
+    public string? SourceRefusal { get; init; }
+
+    /// <summary>The revision of the takeover, if clients have changed the source after it; otherwise 0.</summary>
     public long PutAfterRevision { get; init; }
 
     /// <summary>Revisions that the source has and this cluster does not have yet.</summary>

@@ -74,6 +74,16 @@ public sealed class FollowAdviceTests
     }
 
     [Theory]
+    [InlineData(0, "source-unreachable")]
+    [InlineData(90, "source-has-late-keys")]
+    public void A_source_that_refuses_the_check_for_late_writes_is_a_warning_until_one_is_known(long putAfter, string code)
+    {
+        FixedFollow follow = new(Status with { Phase = FollowPhase.Independent, SourceRefusal = "Wrong password.", PutAfterRevision = putAfter });
+
+        Assert.Equal(code, $"{Assert.Single(new FollowFindings(follow, Parse(PlainSource)).FindProblems()).Code}");
+    }
+
+    [Theory]
     [InlineData(FollowPhase.Copying, 1, "Reads here fail")]
     [InlineData(FollowPhase.Copying, 2, "state of revision 2")]
     [InlineData(FollowPhase.Following, 1, "state of revision 1")]

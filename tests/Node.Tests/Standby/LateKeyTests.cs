@@ -4,29 +4,31 @@ using WebEtcd.Shared.Services;
 
 namespace WebEtcd.Node.Tests.Standby;
 
-/// <summary>Keys that were put on the source after a takeover at revision 90.</summary>
+/// <summary>Keys that were put or deleted on the source after a takeover at revision 90.</summary>
 public sealed class LateKeyTests
 {
     private static readonly FollowTables TakenOver = new() { Phase = FollowTables.Types.Phase.Independent, SourceClusterId = 7, TakenOverRevision = 90 };
     private static readonly SourceState State = new(ClusterId: 7, "3.5.0", Revision: 91, IsFenced: false);
 
     private readonly FollowProgressHolder _progress = new();
+    private readonly FollowTables _stored = new(TakenOver);
     private int _questions;
     private bool _hasKey;
+    private Event? _change;
 
     [Fact]
     public async Task The_source_is_asked_once_for_each_new_revision_until_it_has_such_a_key()
     {
         await using ScriptedMember member = await StartAsync();
         await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
-        LateKeyCheck check = new(source, _progress);
+        LateKeyCheck check = new(source, _progress, StoreAsync);
         (long Revision, bool HasKey, int Questions, long Found)[] steps =
             [(90, false, 0, 0), (91, false, 1, 0), (91, false, 1, 0), (92, true, 2, 90), (93, false, 2, 90)];
         foreach ((long revision, bool hasKey, int questions, long found) in steps)
         {
             _hasKey = hasKey;
-            await check.RunAsync(TakenOver, State with { Revision = revision }, TestContext.Current.CancellationToken);
-            Assert.Equal((questions, found), (_questions, _progress.Current.PutAfterRevision));
+            await check.RunAsync(_stored, State with { Revision = revision }, TestContext.Current.CancellationToken);
+            Assert.Equal((questions, found, found), (_questions, _progress.Current.PutAfterRevision, _stored.LateAfterRevision));
         }
     }
 
@@ -40,7 +42,7 @@ public sealed class LateKeyTests
         await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
         FollowTables follow = new(TakenOver) { Phase = hasTakenOver ? TakenOver.Phase : FollowTables.Types.Phase.Following };
         SourceState state = State with { ClusterId = clusterId, IsCopy = isCopy };
-        await new LateKeyCheck(source, _progress).RunAsync(follow, state, TestContext.Current.CancellationToken);
+        await new LateKeyCheck(source, _progress, StoreAsync).RunAsync(follow, state, TestContext.Current.CancellationToken);
         Assert.Equal(0, _questions);
     }
 
@@ -53,8 +55,31 @@ public sealed class LateKeyTests
         Assert.Equal(90, sent.Adopt(FollowProgress.None).PutAfterRevision);
     }
 
-    private Task<ScriptedMember> StartAsync() => ScriptedMember.StartAsync((_, _) =>
+    [Theory]
+    [InlineData(true, 90)]
+    [InlineData(false, 0)]
+    public async Task A_deletion_counts_unless_its_key_had_a_lease(bool isPlainKey, long found)
     {
+        _change = new Event { Type = Event.Types.EventType.Delete, Kv = new() { ModRevision = 91 }, PrevKv = new() { Lease = isPlainKey ? 0 : 3 } };
+        await using ScriptedMember member = await StartAsync();
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
+        await new LateKeyCheck(source, _progress, StoreAsync).RunAsync(_stored, State, TestContext.Current.CancellationToken);
+        Assert.Equal(found, _stored.LateAfterRevision);
+    }
+
+    private Task StoreAsync(FollowTables seen, Action<FollowTables> change, CancellationToken cancellation)
+    {
+        change(_stored);
+        return Task.CompletedTask;
+    }
+
+    private Task<ScriptedMember> StartAsync() => ScriptedMember.StartAsync((method, _) =>
+    {
+        if (method == "Watch")
+        {
+            return _change is null ? new WatchResponse { CompactRevision = 91 } : new WatchResponse { Events = { _change } };
+        }
+
         _questions++;
         return _hasKey ? new RangeResponse { Count = 5, Kvs = { new KeyValue() } } : new RangeResponse { Count = 5 };
     });

@@ -32,7 +32,10 @@ internal sealed class ScriptedMember(WebApplication app) : IAsyncDisposable
 
     private static async Task AnswerAsync(HttpContext http, Func<string, string?, IMessage> answer)
     {
-        await http.Request.Body.CopyToAsync(Stream.Null, http.RequestAborted);
+        // A stream of requests stays open, and gets one answer.
+        await (http.Request.Path.Value!.EndsWith("/Watch", StringComparison.Ordinal)
+            ? http.Request.Body.ReadExactlyAsync(new byte[FrameHeaderBytes], http.RequestAborted).AsTask()
+            : http.Request.Body.CopyToAsync(Stream.Null, http.RequestAborted));
         http.Response.ContentType = "application/grpc";
         try
         {

@@ -68,6 +68,18 @@ public sealed class WriteForwarderTests
         Assert.Equal(0, (await forwarder.RenewAsync(new LeaseKeepAliveRequest { ID = 9 }, CancellationToken.None).AsTask().Soon()).TTL);
     }
 
+    [Fact]
+    public async Task A_refused_login_of_the_copy_is_not_that_of_its_client()
+    {
+        await using ScriptedMember member = await ScriptedMember.StartAsync((_, _) => throw new EtcdException(EtcdErrors.AuthFailed));
+        using SourceConnection connection = new(PatientOptions.For(member.Address));
+
+        EtcdError error = (await Assert.ThrowsAsync<EtcdException>(() => SendAsync(Create(connection)).Soon())).Error;
+
+        Assert.Equal(StatusCode.Unavailable, error.Code);
+        Assert.Contains("--follow-user", error.Message, StringComparison.Ordinal);
+    }
+
     private static ValueTask<PutResponse> RunHereAsync(PutRequest request, CallContext context) => ValueTask.FromResult(new PutResponse { Header = new ResponseHeader { Revision = 77 } });
 
     private static Task<PutResponse> SendAsync(WriteForwarder forwarder) => forwarder.SendAsync(SourceMethods.Put, Put, CallContext.None, RunHereAsync, static response => response.Header).AsTask();

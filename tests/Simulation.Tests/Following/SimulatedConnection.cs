@@ -34,6 +34,9 @@ internal class SimulatedConnection(SimulatedSource source, Scheduler scheduler, 
     public Task<long> FindCompactedRevisionAsync(long known, CancellationToken cancellation) =>
         AnswerAsync(() => Math.Max(known, Source.Machine.Kv.CompactedRevision), cancellation);
 
+    public Task<bool> HasDeletionAsync(long afterRevision, long lastRevision, CancellationToken cancellation) =>
+        AnswerAsync(static () => false, cancellation);
+
     public Task<bool> HasKeyAfterAsync(long revision, CancellationToken cancellation) => AnswerAsync(
         () => Source.Machine.Browser.ListChanges(new ChangesQuery(default, 1) { FromRevision = revision + 1, ExcludesDeletes = true, OnlyNewestOfKeys = true })
             .Changes.Count > 0,

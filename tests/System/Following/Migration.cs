@@ -58,6 +58,12 @@ internal sealed class Migration : IAsyncDisposable
     /// <summary>Starts the copy, or starts it again, and waits until it has the keys of the source.</summary>
     public async Task StartCopyAsync(params string[] flags)
     {
+        await RestartCopyAsync(flags);
+        await WaitForCopyAsync();
+    }
+
+    public async Task RestartCopyAsync(params string[] flags)
+    {
         if (_copy.IsRunning)
         {
             await _copy.KillAsync();
@@ -65,7 +71,6 @@ internal sealed class Migration : IAsyncDisposable
 
         _copy.Launch($"new={_copy.AdvertisedPeerUrl}", "new", [.. QuickFlags, $"--follow={Link.Url}", .. flags]);
         await _copy.WaitHealthyAsync();
-        await WaitForCopyAsync();
     }
 
     public async Task WaitForCopyAsync()

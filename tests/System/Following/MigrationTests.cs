@@ -22,14 +22,14 @@ public sealed class MigrationTests
     }
 
     [Fact]
-    public async Task A_key_that_is_put_on_the_source_after_the_takeover_stays_a_warning_and_a_deletion_does_not()
+    public async Task A_key_that_is_put_on_the_source_after_the_takeover_stays_a_warning_and_the_end_of_a_lease_does_not()
     {
         const string Late = "source-has-late-keys";
         await using Migration pair = await StartAsync(ServerProgram.Etcd());
         using HttpClient http = new() { BaseAddress = new Uri(pair.CopyUrl) };
         async Task<bool> HasAsync(string path, string text) =>
             (await http.GetStringAsync(new Uri(path, UriKind.Relative))).Contains(text, StringComparison.Ordinal);
-        await pair.Source.PutAsync("early", "1");
+        await pair.Source.PutAsync("early", "1", await pair.Source.GrantAsync(3600));
         await pair.TakeOverEventuallyAsync("--fence=false");
         Assert.True(await HasAsync("/ui/follow", "tag--warn\">accepts writes"));
 
@@ -46,6 +46,43 @@ public sealed class MigrationTests
         await pair.KillSourceAsync();
         await Eventually.TrueAsync("the source's silence", () => HasAsync("/ui/follow", "no recent answer"));
         Assert.True(await HasAsync("/ui/follow", "The source has writes that this cluster lacks."));
+    }
+
+    [Fact]
+    public async Task A_deletion_on_the_source_after_the_takeover_stays_a_warning_through_a_restart()
+    {
+        await using Migration pair = await StartAsync(ServerProgram.Etcd());
+        using HttpClient http = new() { BaseAddress = new Uri(pair.CopyUrl) };
+        async Task<bool> WarnsAsync() =>
+            (await http.GetStringAsync(new Uri("/api/v1/findings", UriKind.Relative))).Contains("source-has-late-keys", StringComparison.Ordinal);
+        await pair.Source.PutAsync("early", "1");
+        await pair.TakeOverEventuallyAsync("--fence=false");
+
+        await pair.Source.CallAsync("KV/DeleteRange", new DeleteRangeRequest { Key = RootClient.Bytes("early") }, DeleteRangeResponse.Parser);
+        await Eventually.TrueAsync("the finding", WarnsAsync);
+
+        // The write follows the entry that stores the finding.
+        await pair.Copy.PutAsync("own", "1");
+        await pair.KillSourceAsync();
+        await pair.RestartCopyAsync();
+        await Eventually.TrueAsync("the finding after the restart", WarnsAsync);
+    }
+
+    [Fact]
+    public async Task A_source_that_refuses_the_login_is_named_as_such()
+    {
+        await using Migration pair = await StartAsync(ServerProgram.Etcd(), RootUser);
+        await pair.Source.AddRootAsync();
+        await pair.Source.EnableAuthenticationAsync();
+        await Eventually.TrueAsync("the source's users", async () => await pair.Copy.SignInAsync("root", RootClient.Password) is not null);
+        await pair.Source.ChangePasswordAsync("root", "another");
+
+        await Eventually.TrueAsync("the refusal", async () =>
+        {
+            CommandRun run = await pair.TakeOverAsync("--fence", "--dry-run");
+            Assert.DoesNotContain("--without-source", run.Output, StringComparison.Ordinal);
+            return run.ExitCode != 0 && run.Output.Contains("--follow-user", StringComparison.Ordinal);
+        });
     }
 
     [Fact]

@@ -11,7 +11,7 @@ public static partial class FindingCodes
 
     public static FindingCode SourceHasLateKeys { get; } = new(
         "source-has-late-keys", FindingTopic.Following, FindingScope.Cluster,
-        "Keys were put on the old cluster after the takeover, and exist only there.")
+        "Keys were put or deleted on the old cluster after the takeover, and only there.")
     {
         EndsWithoutProof = true,
     };
@@ -33,7 +33,7 @@ public static partial class FindingCodes
 
     public static FindingCode SourceUnreachable { get; } = new(
         "source-unreachable", FindingTopic.Following, FindingScope.Cluster,
-        "This standby cluster cannot replicate changes from its source.")
+        "This standby cluster cannot replicate changes from its source, or is refused by it after the takeover.")
     {
         HiddenBy = ["source-other-history"],
         EndsWithoutProof = true,

@@ -164,6 +164,23 @@ public sealed class FollowTests : IAsyncDisposable
         Assert.Equal(!isAnswering, page.Find("dialog").TextContent.Contains("--without-source", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(FollowPhase.Following)]
+    [InlineData(FollowPhase.Independent)]
+    public void A_source_that_refuses_the_login_is_not_called_silent(FollowPhase phase)
+    {
+        _follow.Current = _follow.Current with { Phase = phase, IsSourceAnswering = false, SourceRefusal = "Wrong password." };
+        IRenderedComponent<FollowPage> page = OpenPage();
+        if (phase == FollowPhase.Following)
+        {
+            Button(page, "Take over…").Click();
+        }
+
+        Assert.Equal("Sourcerefuses this cluster", page.Find(".pair__head").TextContent);
+        Assert.Contains("Wrong password.", page.Markup, StringComparison.Ordinal);
+        Assert.DoesNotMatch("--without-source|has not answered|Stop the source", page.Markup);
+    }
+
     public async ValueTask DisposeAsync() => await _context.DisposeAsync();
 
     private static IElement Button(IRenderedComponent<FollowPage> page, string text) => page.FindAll("button").Single(button => button.TextContent == text);
