@@ -138,6 +138,10 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
         }
     }
 
+    /// <summary>Remembers the client if the state machine has refused its write for the size of one of these folders.</summary>
+    public static void OnRefused(List<FolderPuts> folders, EtcdError error, WriteClient client) =>
+        folders.Find(puts => LimitErrors.IsFull(error, puts.Rate.Folder.Limit)).Rate?.CountRefused(LimitCause.Size, client);
+
     /// <summary>
     /// A folder can stay within its live bytes and still fill the store with older versions. So while the store is nearly full, it takes no
     /// more puts if its history is larger than its limit.
@@ -156,7 +160,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
             LimitRow limit = rate.Folder.Limit;
             if (limit.MaxBytes > 0 && HistoryBytesOf(rate.Folder) > limit.MaxBytes)
             {
-                rate.CountRefused(client);
+                rate.CountRefused(LimitCause.History, client);
                 if (!limit.ReportsOnly)
                 {
                     throw new EtcdException(LimitErrors.FullOfHistory(limit));
@@ -188,7 +192,7 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
         {
             if (delayedBytes > memory.LimitBytes / 2 && delayedBytes > bytes)
             {
-                rate.CountRefused(client);
+                rate.CountRefused(LimitCause.Rate, client);
                 memory.CountRefused();
                 throw TooFast(rate);
             }
@@ -301,7 +305,8 @@ internal sealed class FolderGuard(EtcdStateMachine machine, MemoryShare memory, 
             RequestsBeyondBytes = folder.RequestsBeyondBytes,
             DelayedRequests = rate.DelayedRequests,
             RefusedRequests = rate.RefusedRequests,
-            LastRefusedClient = rate.LastRefusedClient,
+            CountedSince = rate.CountedSince,
+            Refusals = rate.Refusals,
         };
     }
 

@@ -24,6 +24,8 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
     private const double ShareOfPrograms = 0.25;
 
     private readonly Lock _gate = new();
+    private readonly long _earlierBeyondBytes = folder.RequestsBeyondBytes;
+    private readonly (long Count, WriteClient Last)[] _refusals = new (long, WriteClient)[Enum.GetValues<LimitCause>().Length];
     private double _tokens = folder.Limit.MaxWritesPerSecond;
     private long _refilledAt = time.GetTimestamp();
     private long _chargedPuts = folder.Puts;
@@ -32,24 +34,23 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
     private (long At, long Puts) _lastSample = (time.GetTimestamp(), folder.Puts);
     private (long At, int Puts) _lastStep;
     private long _delayed;
-    private long _refused;
-    private WriteClient _lastRefused;
 
     public FolderUsage Folder => folder;
 
     public long DelayedRequests => Volatile.Read(ref _delayed);
 
-    public long RefusedRequests => Volatile.Read(ref _refused);
+    public long RefusedRequests => Refusals.Where(static refusals => refusals.Cause != LimitCause.Size).Sum(static refusals => refusals.Count);
 
-    /// <inheritdoc cref="LimitStatus.LastRefusedClient"/>
-    public string LastRefusedClient
+    public DateTimeOffset CountedSince { get; } = time.GetUtcNow();
+
+    /// <inheritdoc cref="LimitStatus.Refusals"/>
+    public IReadOnlyList<LimitRefusals> Refusals
     {
         get
         {
             lock (_gate)
             {
-                string?[] parts = [_lastRefused.User, _lastRefused.Program, _lastRefused.Address];
-                return string.Join(", ", parts.Where(part => part is { Length: > 0 }).Select(part => CutText.Of(part!, CallOrigin.MaxClientLength)));
+                return [.. Enum.GetValues<LimitCause>().Select(RefusalsOf).Where(static refusals => refusals.Count > 0)];
             }
         }
     }
@@ -89,7 +90,7 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
             bool isTooLong = seconds > MaxDelay.TotalSeconds;
             if (isTooLong)
             {
-                CountRefused(client);
+                CountRefused(LimitCause.Rate, client);
             }
             else if (seconds > 0)
             {
@@ -142,13 +143,22 @@ internal sealed class FolderRate(FolderUsage folder, TimeProvider time)
         }
     }
 
-    public void CountRefused(WriteClient client)
+    public void CountRefused(LimitCause cause, WriteClient client)
     {
         lock (_gate)
         {
-            _lastRefused = client;
-            Interlocked.Increment(ref _refused);
+            _refusals[(int)cause] = (_refusals[(int)cause].Count + 1, client);
         }
+    }
+
+    private LimitRefusals RefusalsOf(LimitCause cause)
+    {
+        (long count, WriteClient last) = _refusals[(int)cause];
+        string?[] parts = [last.User, last.Program, last.Address];
+        return new LimitRefusals(
+            cause,
+            cause == LimitCause.Size ? folder.RequestsBeyondBytes - _earlierBeyondBytes : count,
+            string.Join(", ", parts.Where(part => part is { Length: > 0 }).Select(part => CutText.Of(part!, CallOrigin.MaxClientLength))));
     }
 
     /// <summary>The bucket holds the writes of one second.</summary>

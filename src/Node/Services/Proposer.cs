@@ -277,6 +277,7 @@ internal sealed class Proposer(
 
         if (result.Error is { } error)
         {
+            FolderGuard.OnRefused(limitedPuts ?? [], error, ClientOf(request, context));
             throw new EtcdException(error);
         }
 

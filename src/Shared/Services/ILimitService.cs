@@ -60,8 +60,11 @@ public sealed record LimitStatus(FolderLimit Limit, long LiveBytes, double Write
     /// <summary>Requests to this member that were refused for their rate or the folder's history, or would have been.</summary>
     public long RefusedRequests { get; init; }
 
-    /// <summary>User, program and address of the last of the <see cref="RefusedRequests"/>, as far as known. Only root may see it.</summary>
-    public string LastRefusedClient { get; init; } = "";
+    /// <summary>When this member began to count the delays and the <see cref="Refusals"/>.</summary>
+    public DateTimeOffset CountedSince { get; init; }
+
+    /// <summary>One item for each cause that has refused a request, or would have.</summary>
+    public IReadOnlyList<LimitRefusals> Refusals { get; init; } = [];
 
     /// <summary>The used share of the bytes; 0 without such a limit.</summary>
     public double BytesShare => Limit.MaxBytes > 0 ? (double)LiveBytes / Limit.MaxBytes : 0;
@@ -69,6 +72,18 @@ public sealed record LimitStatus(FolderLimit Limit, long LiveBytes, double Write
     /// <summary>The used share of the rate; 0 without such a limit.</summary>
     public double RateShare => Limit.MaxWritesPerSecond > 0 ? WritesPerSecond / Limit.MaxWritesPerSecond : 0;
 }
+
+/// <summary>The part of a limit that refuses a write.</summary>
+public enum LimitCause
+{
+    Size,
+    History,
+    Rate,
+}
+
+/// <param name="Count">Requests through all members for the size, and through this member otherwise.</param>
+/// <param name="LastClient">User, program and address of this member's last refused client, as far as known. Only root may see it.</param>
+public sealed record LimitRefusals(LimitCause Cause, long Count, string LastClient);
 
 /// <summary>Errors of limits. Messages reach logs, so only the details name a folder.</summary>
 public static class LimitErrors
@@ -82,6 +97,10 @@ public static class LimitErrors
 
     /// <summary>Whether a write was refused for the bytes of its folder.</summary>
     public static bool IsFull(EtcdError error) => error?.Message == FolderIsFull.Message;
+
+    /// <summary>Whether this is the error of <see cref="Full"/> for that limit.</summary>
+    public static bool IsFull(EtcdError error, LimitRow limit) =>
+        IsFull(error) && error.Detail?.StartsWith($"The folder {NameOf(limit)} uses ", StringComparison.Ordinal) == true;
 
     /// <summary>A write would grow a folder beyond its limit.</summary>
     public static EtcdError Full(LimitRow limit, long liveBytes, long growthBytes) => FolderIsFull with

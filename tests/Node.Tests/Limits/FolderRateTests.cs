@@ -134,10 +134,29 @@ public sealed class FolderRateTests
         _time.Advance(TimeSpan.FromSeconds(5));
         LimitStatus status = Assert.Single(_guard.Statuses);
         Assert.Equal((10, 30, 10), (status.WritesPerSecond, status.DelayedRequests, status.RefusedRequests));
-        Assert.Equal("curl, 10.0.0.49", status.LastRefusedClient);
+        Assert.Equal([new LimitRefusals(LimitCause.Rate, 10, "curl, 10.0.0.49")], status.Refusals);
         Assert.Equal("The folder a/ uses 10 of 10 writes per second.", Assert.Single(findings.FindProblems()).Names);
         _time.Advance(TimeSpan.FromSeconds(2));
         Assert.Empty(findings.FindProblems());
+    }
+
+    [Fact]
+    public void A_refusal_for_the_size_names_its_client_at_the_limit_that_refused()
+    {
+        Apply(new() { FolderLimit = new LimitRow { Folder = ByteString.CopyFromUtf8("a/"), MaxBytes = 1 } });
+        Apply(new() { FolderLimit = new LimitRow { Folder = ByteString.CopyFromUtf8("a/b/"), MaxBytes = 1000 } });
+        EtcdError Refuse() => _machine.Apply(_machine.AppliedIndex + 1, 1, PutOf("a/b/k"), 0).Error!;
+
+        // This one is from before the counts began.
+        Refuse();
+        List<FolderPuts> puts = _guard.FindPuts(PutOf("a/b/k"))!;
+        FolderGuard.OnRefused(puts, Refuse(), new WriteClient("ann", "10.0.0.1", "curl"));
+        FolderGuard.OnRefused(puts, EtcdErrors.LeaseNotFound, new WriteClient("bob", "10.0.0.2", "curl"));
+
+        LimitStatus[] statuses = [.. _guard.Statuses];
+        Assert.Equal([new LimitRefusals(LimitCause.Size, 1, "ann, curl, 10.0.0.1")], statuses[0].Refusals);
+        Assert.Equal((2, 0), (statuses[0].RequestsBeyondBytes, statuses[0].RefusedRequests));
+        Assert.Empty(statuses[1].Refusals);
     }
 
     [Fact]

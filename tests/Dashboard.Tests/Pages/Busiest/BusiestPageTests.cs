@@ -105,15 +105,40 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(0, true, "Writes: none delayed or refused on this member")]
-    [InlineData(3, true, "Writes: 3 refused on this member (last: curl, 10.0.0.7)")]
-    [InlineData(3, false, "Writes: 3 refused on this member")]
-    public async Task A_rate_limit_says_whose_count_it_shows(long refused, bool isRoot, string counts)
+    [InlineData(LimitCause.Size, true, "by the size limit (last on this member: curl); none delayed or refused by the rate limit on this member")]
+    [InlineData(LimitCause.Rate, true, "by the rate limit on this member (last: curl)")]
+    [InlineData(LimitCause.Rate, false, "by the rate limit on this member")]
+    public async Task A_limit_says_which_part_has_refused_whom_and_since_when(LimitCause cause, bool isRoot, string counts)
     {
         await using DashboardContext context = isRoot ? new() : DashboardContext.ForLimitedUser();
-        FolderLimit limit = new("a/"u8.ToArray(), 0, 5, ReportsOnly: false);
-        context.Load.Limits.Add(new LimitStatus(limit, 0, 1) { RefusedRequests = refused, LastRefusedClient = "curl, 10.0.0.7" });
-        Assert.Equal(counts, TextOf(context.Render<LimitsCard>(), ".table__second"));
+        FolderLimit limit = new("a/"u8.ToArray(), 100, 5, ReportsOnly: false);
+        DateTimeOffset since = new(2020, 3, 4, 9, 41, 0, TimeSpan.Zero);
+        context.Load.Limits.Add(new LimitStatus(limit, 0, 1) { CountedSince = since, Refusals = [new(cause, 3, "curl")] });
+        string text = TextOf(context.Render<LimitsCard>(), ".table__second");
+        Assert.Matches("^Writes since .*09:41", text);
+        Assert.EndsWith($": 3 refused {counts}", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_limit_that_has_changed_behind_its_dialog_is_shown_before_it_is_replaced(bool isRemoved)
+    {
+        FolderLimit opened = new("a/"u8.ToArray(), 1024, 5, ReportsOnly: false);
+        _context.Load.Limits.Add(new LimitStatus(opened, 0, 0));
+        IRenderedComponent<LimitsCard> card = _context.Render<LimitsCard>();
+        card.Find(".limit button").Click();
+        _context.Load.Limits[0] = new LimitStatus(opened with { MaxBytes = 4096, MaxWritesPerSecond = 9 }, 0, 0);
+        _context.Load.Limits.RemoveAll(_ => isRemoved);
+
+        card.Find("input[name=bytes]").Change("2 KiB");
+        card.Find("form").Submit();
+        Assert.Contains(isRemoved ? "was removed" : "size is now 4 KiB, and its rate 9.", TextOf(card, ".field__problem"), StringComparison.Ordinal);
+        Assert.DoesNotContain(_context.Load.Limits, status => status.Limit.MaxBytes == 2048);
+
+        card.Find("form").Submit();
+        FolderLimit saved = Assert.Single(_context.Load.Limits).Limit;
+        Assert.Equal((2048, isRemoved ? 5 : 9), (saved.MaxBytes, saved.MaxWritesPerSecond));
     }
 
     [Fact]
