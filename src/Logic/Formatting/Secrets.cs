@@ -39,8 +39,8 @@ internal static partial class Secrets
         + "(?!s?[-_. ]?per" + WordEnd + ")";
 
     // These may have other letters before them, as in PGPASSWORD.
-    private const string LongWords = "passw(or)?d|passphrase|requirepass|secret|credential|" + Token
-        + "|(api|private|access|account|signing|encryption|client|master|license|ssh|auth|hmac)[-_. ]?key";
+    private const string LongWords = "passw(or)?d|passphrase|(require|db|pg)pass|masterauth|secret|credential|" + Token
+        + "|(api|private|access|account|signing|encryption|client|master|license|ssh|auth|hmac)[-_. ]?key|" + WordStart + "(app|aes)[-_]?key";
 
     private const string Words =
         "(((" + LongWords + "|pwd)s?(key|hash|value|data)?|" + WordStart + "(pass|pw|creds))" + WordEnd + "|" + ChineseWords + ")";
@@ -61,7 +61,20 @@ internal static partial class Secrets
 
     // A flag of a command, or a line of two words as in the configuration of Redis.
     private const string SecretAfterSpace = @"--([\w.]{1,32}-){0,4}" + Words + @" [^\s-]"
-        + @"|(?<=(^|\n)[ \t]{0,32}[\w.-]{0,64})(?-i:password|requirepass)[ \t]{1,64}\S{1,256}\r?(\n|$)";
+        + @"|(?<=(^|\n)[ \t]{0,32}[\w.-]{0,64})(?-i:password|requirepass|masterauth)[ \t]{1,64}\S{1,256}\r?(\n|$)";
+
+    // Stands after a name such as DB_PASSWORD, X-Api-Key or dbPassword, which is no word of a sentence.
+    private const string IsIdentifier = @"(?<=(_|(?-i:[a-z-][A-Z]))[\w.-]{0,64})(?<!" + Program + ")";
+
+    private const string QuotedValue = @"[""'][^\s""',]";
+
+    // A comma also separates the columns of CSV, so the name must be the first argument of a call, or the first of two fields of a line.
+    private const string ValueAfterComma = @"(?<=\( ?[""'][\w.-]{1,64})[""'] ?, {0,8}" + QuotedValue
+        + @"|(?<=(^|\n)[\w.-]{1,64})" + IsIdentifier + @", ?[^\s,]{1,256}\r?(\n|$)";
+
+    // As in a Dockerfile, SQL, nginx or PHP.
+    private const string SecretAfterName = Words + @"[\w.-]{0,32}" + NotADescription
+        + @"([ \t]{1,64}" + QuotedValue + "|" + IsIdentifier + @"[ \t]{1,64}[^\s#]|" + ValueAfterComma + ")";
 
     // A section of TOML or INI, such as [db.credentials].
     private const string SecretSection = Words + @"(?<=(^|\n)[ \t]{0,32}\[\[?[\w."" -]{0,128})[\w.""-]{0,64}"
@@ -80,21 +93,29 @@ internal static partial class Secrets
     private const string LoginOfDatabase = @"://(?<=(postgres(ql)?|mysql|mariadb|mongodb(\+srv)?|rediss?|amqps?)://)"
         + @"[^/\s:?#""<>\[]{1,256}:[^\s?""<>]{1,256}@";
 
+    // The patterns do not search further for the @, so a login that is longer than their bound counts without it.
+    private const string LongLogin = @"://[^/\s:?#""<>\[]{0,256}:(?!//|\d{1,5}[/?#,;'\\)\]|&])[^\s""<>]{257}|://[\w.~%+=-]{257}"
+        + @"|@(?<=\S{257})(tcp[46]?|unix)\(|jdbc:oracle:\w{1,16}:[^/\s@]{1,256}/[^\s@]{257}";
+
+    // A short value of "key" is a name.
+    private const string SecretOfQuery = @"[?&](sig|signature)=[^\s&]{8}|[?&]key=[\w-]{20}";
+
     // A short name, such as git or app, is a user.
     private const string TokenAsUser = @"://(?=[\w.~%+=-]{0,255}[a-z])(?=[\w.~%+=-]{0,255}\d)[\w.~%+=-]{20,256}:?@";
 
     // A URL, or the address of a database as Go's MySQL driver and Oracle's JDBC driver take it.
-    private const string PasswordOfAddress = LoginOfUrl + "|" + LoginOfDatabase + "|" + TokenAsUser
+    private const string PasswordOfAddress = LoginOfUrl + "|" + LoginOfDatabase + "|" + TokenAsUser + "|" + LongLogin
         + @"|:\S{1,256}@(tcp[46]?|unix)\(|jdbc:oracle:\w{1,16}:[^/\s@]{1,256}/\S{1,256}@";
 
     // Headers of HTTP, Docker's logins, a JSON Web Token, or a private key.
     private const string KnownCredential =
-        @"bearer [\w.~+/-]{8}|authorization[""']?: ?[""']?basic |""auths"":|(?-i:\.eyJ)[\w-]{8}|PRIVATE KEY( BLOCK)?-----";
+        @"bearer [\w.~+/-]{8}|authorization[""']?(: ?[""']?|,? {1,8}[""'])basic |""auths"":|(?-i:\.eyJ)[\w-]{8}|PRIVATE KEY( BLOCK)?-----";
 
-    // Issuers mark their tokens: Stripe, OpenAI, GitHub, GitLab, Slack, AWS, Google, Alibaba Cloud, Vault, npm, age, and this server.
+    // Issuers mark their tokens: Stripe, OpenAI, GitHub, GitLab, Slack, AWS, Google, Alibaba Cloud, Vault, npm, age, Discord,
+    // Telegram, and this server.
     private const string MarkedToken = @"(?<![a-z0-9])(?-i:([sr]k_(live|test)|whsec)_\w{8}|sk-[\w-]{20}|(gh[pousr]|github_pat)_\w{20}|glpat-[\w-]{16}"
         + @"|xox[abprs]-[\w-]{10}|hooks\.slack\.com/services/|(AKIA|ASIA)[0-9A-Z]{16}|AIza[\w-]{30}|LTAI\w{12}|hvs\.[\w-]{20}|npm_[A-Za-z0-9]{30}"
-        + @"|AGE-SECRET-KEY-1|wet_\w{16})";
+        + @"|AGE-SECRET-KEY-1|discord(app)?\.com/api/webhooks/|telegram\.org/bot\d|wet_\w{16})";
 
     // Each match of the patterns contains one of these, once its escapes are decoded. Most values have none, and need no further work.
     private static readonly SearchValues<string> Hints = SearchValues.Create(
@@ -102,7 +123,7 @@ internal static partial class Secrets
             "pass", "pw", "secret", "cred", "token", "key", "auth", "://", "@tcp", "@unix", "jdbc:oracle", "bearer ", ".eyJ",
             "密", "钥", "鑰", "口令", "令牌", "凭", "憑",
             "k_live_", "k_test_", "whsec_", "sk-", "ghp_", "gho_", "ghu_", "ghs_", "ghr_", "github_pat_", "glpat-", "xox", "hooks.slack",
-            "AKIA", "ASIA", "AIza", "LTAI", "hvs.", "npm_", "wet_",
+            "AKIA", "ASIA", "AIza", "LTAI", "hvs.", "npm_", "wet_", "sig=", "signature=", "/api/webhooks/", "telegram.org/bot",
         ],
         StringComparison.OrdinalIgnoreCase);
 
@@ -185,7 +206,7 @@ internal static partial class Secrets
         return MatchesContent(text);
     }
 
-    /// <summary>Whether a name, such as APP_KEY, may be that of a secret. It counts only in a text that has other secrets.</summary>
+    /// <summary>Whether a name, such as STRIPE_KEY, may be that of a secret. It counts only in a text that has other secrets.</summary>
     public static bool IsDoubtfulName(string name) => DoubtfulName().IsMatch(name);
 
     /// <summary>Whether a text has a random word or a login in a URL. It counts only in a text that has other secrets.</summary>
@@ -355,8 +376,8 @@ internal static partial class Secrets
     private static partial Regex EndsAsProgram();
 
     [GeneratedRegex(
-        NamedSecret + "|" + SecretAfterSpace + "|" + SecretSection + "|" + SecretManifest
-        + "|" + PasswordOfAddress + "|" + KnownCredential + "|" + MarkedToken,
+        NamedSecret + "|" + SecretAfterSpace + "|" + SecretAfterName + "|" + SecretSection + "|" + SecretManifest
+        + "|" + PasswordOfAddress + "|" + SecretOfQuery + "|" + KnownCredential + "|" + MarkedToken,
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretContent();
 

@@ -38,6 +38,25 @@ public sealed class SecretsTests
     [InlineData("/ci/secret_profile", "hunter2")]
     [InlineData("/a", "PGPASSWORD=hunter2")]
     [InlineData("/a", "SECRETKEY=hunter2")]
+    [InlineData("/a", "ENV DB_PASSWORD hunter2")]
+    [InlineData("/a", "set dbPassword hunter2")]
+    [InlineData("/a", "define('DB_PASSWORD', 'hunter2');")]
+    [InlineData("/a", "props.put(\"password\", \"hunter2\")")]
+    [InlineData("/a", "DB_PASSWORD,hunter2")]
+    [InlineData("/a", "CREATE USER a WITH PASSWORD 'hunter2';")]
+    [InlineData("/a", "proxy_set_header Authorization \"Basic hunter2\";")]
+    [InlineData("/a", "proxy_set_header X-Api-Key hunter2;")]
+    [InlineData("/a", "masterauth hunter2")]
+    [InlineData("/shop/APP_KEY", "hunter2")]
+    [InlineData("/shop/appKey", "hunter2")]
+    [InlineData("/shop/aes_key", "hunter2")]
+    [InlineData("/shop/DBPASS", "hunter2")]
+    [InlineData("/shop/pgpass", "hunter2")]
+    [InlineData("/a", "/blob?sv=1&sig=hunter22")]
+    [InlineData("/a", "/blob?Signature=hunter22")]
+    [InlineData("/a", "/maps?key=hunter2hunter2hunter")]
+    [InlineData("/a", "discord.com/api/webhooks/1/hunter2")]
+    [InlineData("/a", "api.telegram.org/bot1:hunter2/send")]
     public void A_value_with_a_secret_is_hidden(string key, string value) => Assert.Equal(HiddenValue.Dots, Shown(key, value));
 
     [Theory]
@@ -78,6 +97,20 @@ public sealed class SecretsTests
     [InlineData("/登录/密码长度", "12")]
     [InlineData("/a", "max_tokens: 4096\ntokens_per_minute: 9\npasswordless: on")]
     [InlineData("/a", "{\"maxOutputTokens\":4096,\"tokenCount\":7,\"token-service\":{\"replicas\":3}}")]
+    [InlineData("/shop/cache_key", "user:1")]
+    [InlineData("/shop/sort_key", "name")]
+    [InlineData("/shop/whatsapp_key", "F2")]
+    [InlineData("/a", "A top-secret plan has a per-token price")]
+    [InlineData("/a", "DB_PASSWORD_FILE /run/login")]
+    [InlineData("/a", "token_bucket 10")]
+    [InlineData("/a", "DB_PASSWORD # see the wiki")]
+    [InlineData("/a", "user,db_password,mail\nann,x,a")]
+    [InlineData("/a", "db_password,user,mail")]
+    [InlineData("/a", "password,user")]
+    [InlineData("/a", "\"user\",\"password\",\"mail\"")]
+    [InlineData("/a", "Authorization basic rules")]
+    [InlineData("/a", "/keys?key=hunter2hunter2hunte")]
+    [InlineData("/a", "/blob?sig=hunter2")]
     [InlineData("/a", "task-0123456789-0123456789-0123456789")]
     [InlineData("/a", """
         {"apiVersion":"v1","kind":"Pod","metadata":{"name":"shop"},"spec":{"volumes":[{"name":"tls","secret":{"secretName":"shop-tls","defaultMode":420}},
@@ -185,6 +218,34 @@ public sealed class SecretsTests
         Assert.Equal($"[\"{HiddenValue.Dots}\"]", Shown("/a", $"[\"{address}\"]"));
         Assert.Equal($"port: 1\nurl: {HiddenValue.Dots}", Shown("/a", $"port: 1\nurl: {address}"));
     }
+
+    [Theory]
+    [InlineData("https://aws:{0}@registry/simple")]
+    [InlineData("postgres://app:a/{0}@db")]
+    [InlineData("https://1{0}@example.org")]
+    [InlineData("app:{0}@tcp(db:3306)/shop")]
+    [InlineData("jdbc:oracle:thin:app/{0}@db")]
+    public void A_login_is_hidden_at_any_length(string address)
+    {
+        foreach (int length in (int[])[254, 255, 256, 257, 700, 5000])
+        {
+            string value = address.Replace("{0}", new string('x', length), StringComparison.Ordinal);
+            Assert.Equal(HiddenValue.Dots, Shown("/a", value));
+        }
+    }
+
+    [Fact]
+    public void A_long_password_that_is_cut_off_is_hidden() =>
+        Assert.True(HiddenValue.Is(Secrets.HideStart("/a"u8, Encoding.UTF8.GetBytes("https://aws:".PadRight(4096, 'x')), isWhole: false)));
+
+    [Theory]
+    [InlineData("https://host:8443/", "x")]
+    [InlineData("https://host/", "a:b/")]
+    [InlineData("", "http://host,")]
+    [InlineData("mongodb://", "db:27017,")]
+    [InlineData("", "'http://db:80',")]
+    public void A_long_address_without_a_login_stays(string start, string part) =>
+        Assert.Null(Shown("/a", start + string.Concat(Enumerable.Repeat(part, 700))));
 
     [Theory]
     [InlineData("https://host:8443/@team/x")]
