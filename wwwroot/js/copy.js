@@ -29,7 +29,7 @@
 
   async function copy(button) {
     const shown = button.closest("[data-copy-scope], .command")?.querySelector("pre");
-    const text = button.dataset.copy || shown?.textContent || "";
+    const text = "orderMark" in button.dataset ? "\uFEFF" + button.dataset.copy : button.dataset.copy || shown?.textContent || "";
     const isCopied = navigator.clipboard
       ? await navigator.clipboard.writeText(text).then(() => true, () => copyByCommand(text, button))
       : copyByCommand(text, button);

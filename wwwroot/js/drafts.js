@@ -35,13 +35,24 @@
     }, 50);
   }
 
-  // The user goes on typing after a move.
-  function focusEnd(field) {
-    field.focus();
-    if (field.matches("textarea")) {
-      field.setSelectionRange(field.value.length, field.value.length);
+  // The user goes on typing where the cursor was. A draft without that place continues at its end.
+  function resume(field, { cursor, focused }) {
+    const [start, end] = Array.isArray(cursor) ? cursor : [field.value.length, field.value.length];
+    if (field.matches("textarea") && !field.hasOwnCursor) {
+      field.hasOwnCursor = true;
+      field.setSelectionRange(start, end);
+    }
+    if (focused && (from || document.activeElement === document.body)) {
+      field.focus();
     }
   }
+
+  // Neither a kept place nor the editor's start replaces a cursor that the user has used.
+  ["input", "pointerdown"].forEach((type) => document.addEventListener(type, ({ target, isTrusted }) => {
+    if (isTrusted && target.matches?.("textarea")) {
+      target.hasOwnCursor = true;
+    }
+  }, true));
 
   // A draft that is too long for the node returns only into its field, where the user can shorten it. Until then it is not released.
   function fill(field, draft) {
@@ -57,7 +68,13 @@
   // The login escapes backslashes.
   const addressOf = (text) => text.replaceAll("\\", "%5C");
   const address = () => addressOf(location.pathname + location.search);
-  const draftOf = (field) => ({ name: field.dataset.draft, text: field.value, note: field.dataset.draftNote ?? "" });
+  const draftOf = (field) => ({
+    name: field.dataset.draft,
+    text: field.value,
+    note: field.dataset.draftNote ?? "",
+    format: field.dataset.draftFormat,
+    cursor: field.matches("textarea") ? [field.selectionStart, field.selectionEnd] : undefined,
+  });
   // Without a connection, Back or a link can change the address while the form stays. So a changed form does not depend on the address.
   const isLeft = (field) => !done.has(field.dataset.draft) && field.form?.querySelector("form-draft")?.isChanged;
   const collect = () => [...document.querySelectorAll("[data-draft]")]
@@ -93,22 +110,23 @@
     from,
     hasDrafts: drafts.some(isTyped),
 
-    // Returns the draft of a field, with its note.
+    // Returns the draft of a field, with its note and its format.
     take(name) {
       done.delete(name);
       const found = drafts.find((item) => item.name === name);
       if (!found) {
         return null;
       }
-      if (from && found.focused) {
-        whenShown(name, focusEnd);
+      if (found.cursor || (from && found.focused)) {
+        whenShown(name, (field) => resume(field, found));
       }
+      const facts = [found.note, String(found.format ?? "")];
       if (!webetcdPieces.fits(found.text)) {
         whenShown(name, (field) => fill(field, found));
-        return ["", found.note];
+        return ["", ...facts];
       }
       taken.add(found);
-      return [found.text, found.note];
+      return [found.text, ...facts];
     },
 
     // The field now has the text of a draft that was taken, or a newer one.
@@ -122,11 +140,11 @@
     list: (prefix) => drafts.filter((item) => item.name.startsWith(prefix)).flatMap((item) => [item.name.slice(prefix.length), item.text, item.note]),
 
     // A field with unsaved text was removed. Its draft is kept until the field is shown again.
-    leave(name, text, note) {
+    leave(name, text, note, more = {}) {
       if (done.has(name)) {
         return;
       }
-      drafts = [...drafts.filter((item) => item.name !== name), { name, text, note, left: true }];
+      drafts = [...drafts.filter((item) => item.name !== name), { ...more, name, text, note, left: true }];
     },
 
     // The user edits the field again.
@@ -176,7 +194,7 @@
     disconnectedCallback() {
       const form = this.closest("form");
       if (form && this.isChanged) {
-        fieldsOf(form).map(draftOf).forEach(({ name, text, note }) => webetcdDrafts.leave(name, text, note));
+        fieldsOf(form).map(draftOf).forEach(({ name, text, note, ...more }) => webetcdDrafts.leave(name, text, note, more));
       }
     }
   });

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
+using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Dashboard.Layout;
 
@@ -15,6 +16,7 @@ public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, 
     private const int MaxAddressLength = 4096;
 
     private readonly PageEntry[] _pages = [.. PageDirectory.Of(services)];
+    private string? _ownAddress;
 
     public event Action? Changed;
 
@@ -25,7 +27,18 @@ public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, 
     public IReadOnlyList<SavedView> All { get; private set; } = [];
 
     /// <summary>The current address in its saved form.</summary>
-    public string Here => navigation.ToBaseRelativePath(navigation.Uri).Split('#')[0];
+    public string Here => _ownAddress ?? navigation.ToBaseRelativePath(navigation.Uri).Split('#')[0];
+
+    /// <summary>For a page that shows more than the browser's address says.</summary>
+    /// <param name="address">What a view must open; empty if no address can; null when the page is left.</param>
+    public void SetHere(string? address)
+    {
+        if (address != _ownAddress)
+        {
+            _ownAddress = address;
+            Changed?.Invoke();
+        }
+    }
 
     /// <summary>Returns the saved view with an address; null if no saved view has this address.</summary>
     public SavedView? Find(string address) => All.FirstOrDefault(view => view.Address == address);
@@ -97,7 +110,7 @@ public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, 
         }
     }
 
-    private static string Shorten(string name) => name.Length <= MaxNameLength ? name : name[..(MaxNameLength - 1)] + "…";
+    private static string Shorten(string name) => name.Length <= MaxNameLength ? name : CutText.Of(name, MaxNameLength - 1);
 }
 
 /// <summary>An address of the dashboard that a user saved under a name.</summary>

@@ -30,6 +30,9 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
 
     public RowOrder Order { get; init; }
 
+    /// <summary>The key is open only because the cursor has reached its row, so its secrets stay hidden.</summary>
+    public bool IsGlance { get; init; }
+
     /// <summary>The open folder without the filter; empty for the root.</summary>
     public byte[] Folder => KeyFolder.Containing(Prefix);
 
@@ -50,16 +53,17 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
     /// <summary>The address of a key, with its folder open.</summary>
     public static KeysAddress Of(byte[] key) => new(KeyFolder.Containing(key), [], null, key, null, false);
 
-    public KeysAddress OpenFolder(byte[] prefix) => this with { Prefix = prefix, Cursor = null, Key = null, Versions = null, Creating = false, Find = null };
+    public KeysAddress OpenFolder(byte[] prefix) =>
+        this with { Prefix = prefix, Cursor = null, Key = null, Versions = null, Creating = false, Find = null, IsGlance = false };
 
-    public KeysAddress Select(byte[]? key) => this with { Key = key, Format = null, Versions = null, Creating = false };
+    public KeysAddress Select(byte[]? key) => this with { Key = key, Format = null, Versions = null, Creating = false, IsGlance = false };
 
-    public KeysAddress Create() => this with { Key = null, Format = null, Versions = null, Creating = true, Revision = 0 };
+    public KeysAddress Create() => this with { Key = null, Format = null, Versions = null, Creating = true, Revision = 0, IsGlance = false };
 
     /// <summary>Returns the address of the same folder and key at another revision; 0 for the current revision.</summary>
     public KeysAddress At(long revision) => this with { Revision = revision, Cursor = null, Versions = null };
 
-    public KeysAddress Show(VersionChoice? versions) => this with { Versions = versions };
+    public KeysAddress Show(VersionChoice? versions) => this with { Versions = versions, IsGlance = false };
 
     public KeysAddress Sort(RowOrder order) => this with { Order = order };
 
@@ -92,6 +96,7 @@ public sealed record KeysAddress(byte[] Prefix, byte[] Contains, string? Cursor,
         Format = query.Choice("as", Format),
         Versions = query.Value("versions", Versions, VersionChoice.Parse, versions => versions?.ToString()),
         Creating = query.Flag("new", Creating),
+        IsGlance = query.Flag("glance", IsGlance),
     };
 }
 

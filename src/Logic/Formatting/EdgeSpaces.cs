@@ -41,12 +41,13 @@ internal static class EdgeSpaces
         return start is null || end is null ? start ?? end : $"{start}, {end}";
     }
 
-    /// <summary>Returns a warning about a new key; null if neither its name nor a folder has white space at an end.</summary>
+    /// <summary>Returns a warning about a new key; null if it has a name, and neither that nor a folder has white space at an end.</summary>
     public static string? WarningFor(ReadOnlySpan<byte> key)
     {
         string[] parts = Encoding.UTF8.GetString(key).Split('/');
         return Describe(parts[^1]) is { } ofName ? $"The name {ofName}."
             : parts.Select(part => Describe(part)).FirstOrDefault(words => words is not null) is { } ofFolder ? $"A folder {ofFolder}."
+            : key.EndsWith((byte)'/') ? "The name ends with a slash, like that of a folder."
             : null;
     }
 

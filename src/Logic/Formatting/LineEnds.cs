@@ -1,4 +1,5 @@
 using System.Text;
+using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Logic.Formatting;
@@ -6,39 +7,68 @@ namespace WebEtcd.Logic.Formatting;
 /// <summary>Gives an edited text the line ends of its original, because text fields of browsers have only LF.</summary>
 internal static class LineEnds
 {
-    /// <summary>Each line that is still there keeps its own end. New lines get the most frequent one.</summary>
+    /// <summary>
+    /// Each line that a comparison shows as unchanged keeps its own end, and so does a line that was changed in place. New lines get the
+    /// most frequent one.
+    /// </summary>
     /// <param name="edited">The new text, with LF line ends.</param>
-    public static string Restore(string original, string edited)
+    public static string Restore(string original, string edited) => Restore(original, edited, isMarked: false);
+
+    /// <summary>Returns the edited text, with a sign after each unchanged line that cannot keep its end.</summary>
+    public static string MarkChanged(string original, string edited) => Restore(original, edited, isMarked: true);
+
+    /// <summary>LF for a text of one line.</summary>
+    public static string UsualOf(ReadOnlySpan<char> text)
+    {
+        int both = text.Count("\r\n");
+        (int feeds, int returns) = (text.Count('\n') - both, text.Count('\r') - both);
+        return both > 0 && both >= Math.Max(feeds, returns) ? "\r\n" : returns > feeds ? "\r" : "\n";
+    }
+
+    public static string ToLineFeeds(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+
+    private static string Restore(string original, string edited, bool isMarked)
     {
         var old = TextLines.Of(ToLineFeeds(original));
         var lines = TextLines.Of(edited);
         string[] oldEnds = EndsOf(original, old.Count);
-        KeyValuePair<string, int>[] counts = [.. oldEnds.SkipLast(1).CountBy(end => end)];
-        string usualEnd = counts.Length == 0 ? "\n" : counts.MaxBy(count => count.Value).Key;
-        (TextLines removed, TextLines added) = TextLines.WithoutCommonEnds(old, lines);
-        Dictionary<string, string> endsByText = new(StringComparer.Ordinal);
-        for (int i = 0; i < removed.Count && counts.Length > 1; i++)
-        {
-            endsByText.TryAdd(removed[i].ToString(), oldEnds[removed.Offset + i]);
-        }
-
+        int[] sources = Interpretation.Run(() => SourcesOf(lines, old), _ => []);
+        string usualEnd = UsualOf(original);
         StringBuilder text = new(edited.Length);
+        string lastEnd = "";
         for (int i = 0; i < lines.Count - 1; i++)
         {
-            string? end = i < added.Offset || old.Count == lines.Count ? oldEnds[i]
-                : i >= added.Offset + added.Count ? oldEnds[^(lines.Count - i)]
-                : endsByText.GetValueOrDefault(lines[i].ToString());
-            end = string.IsNullOrEmpty(end) ? usualEnd : end;
+            string? ownEnd = i < sources.Length && sources[i] >= 0 ? oldEnds[sources[i]] : null;
+            string end = string.IsNullOrEmpty(ownEnd) ? usualEnd : ownEnd;
 
             // A CR and the LF of an empty line would become one line end.
-            bool wouldJoin = end == "\n" && lines[i].Length == 0 && text.Length > 0 && text[^1] == '\r';
-            text.Append(lines[i]).Append(wouldJoin ? "\r\n" : end);
+            bool wouldJoin = lastEnd == "\r" && lines[i].Length == 0 && end == "\n";
+            lastEnd = wouldJoin ? "\r\n" : end;
+            text.Append(lines[i]).Append(!isMarked ? lastEnd : wouldJoin ? "␍\n" : "\n");
         }
 
         return text.Append(lines[^1]).ToString();
     }
 
-    public static string ToLineFeeds(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
+    /// <summary>Returns for each new line the old line whose end it takes, or -1.</summary>
+    private static int[] SourcesOf(TextLines lines, TextLines old)
+    {
+        int[] matches = LineMatches.Of(old, lines, out _);
+        int[] sources = new int[lines.Count];
+        Array.Fill(sources, -1);
+        foreach ((int source, int line) in matches.Index().Where(static match => match.Item >= 0))
+        {
+            sources[line] = source;
+        }
+
+        for (int line = 0; line < lines.Count; line++)
+        {
+            int next = line == 0 ? 0 : sources[line - 1] >= 0 ? sources[line - 1] + 1 : old.Count;
+            sources[line] = sources[line] < 0 && next < old.Count && matches[next] < 0 ? next : sources[line];
+        }
+
+        return sources;
+    }
 
     /// <summary>The last line has an empty end.</summary>
     private static string[] EndsOf(ReadOnlySpan<char> text, int lines)

@@ -19,18 +19,17 @@ internal static class TextMarks
             return null;
         }
 
-        List<string> marks = [];
-        if (value.Contains((byte)'\r'))
-        {
-            int crlfCount = value.Count("\r\n"u8);
-            marks.Add(crlfCount == value.Count((byte)'\r') && crlfCount == value.Count((byte)'\n') ? "CRLF line endings" : "mixed line endings");
-        }
-
-        if (HasOrderMark(value))
-        {
-            marks.Add("UTF-8 with BOM");
-        }
-
-        return marks.Count == 0 ? null : string.Join(", ", marks);
+        int crlfCount = value.Count("\r\n"u8);
+        bool isCrlf = crlfCount == value.Count((byte)'\r') && crlfCount == value.Count((byte)'\n');
+        return Describe(HasOrderMark(value), !value.Contains((byte)'\r') ? null : isCrlf ? "CRLF" : "mixed");
     }
+
+    /// <param name="lineEnds">The word for the line endings; null for LF.</param>
+    public static string? Describe(bool hasOrderMark, string? lineEnds) => (lineEnds, hasOrderMark) switch
+    {
+        (null, false) => null,
+        (null, true) => "UTF-8 with BOM",
+        (_, false) => $"{lineEnds} line endings",
+        _ => $"{lineEnds} line endings, UTF-8 with BOM",
+    };
 }

@@ -1,6 +1,7 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Pages.Transaction;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Layout;
@@ -24,6 +25,26 @@ public sealed class SavedViewsTests : IAsyncDisposable
         Assert.Equal("Bookmarked as Changes · /payment/", star.Find(".star--kept").GetAttribute("aria-label"));
         Assert.Empty(star.FindAll("dialog"));
     }
+
+    [Theory]
+    [InlineData(1, "ui/txn?then=put")]
+    [InlineData(7000, null)]
+    public async Task A_typed_transaction_is_saved_with_its_lines_or_not_at_all(int valueLength, string? address)
+    {
+        _context.JSInterop.Setup<string[]?>("webetcd.takeDraft", "txn").SetResult([$"then put k {new string('v', valueLength)}", ""]);
+        IRenderedComponent<TxnPage> page = _context.Open<TxnPage>("/ui/txn");
+        SavedViews views = _context.Services.GetRequiredService<SavedViews>();
+        page.WaitForAssertion(() => Assert.NotEqual("ui/txn", views.Here));
+        Assert.StartsWith(address ?? "", views.Here, StringComparison.Ordinal);
+        Assert.Equal(address is null, views.Suggest(views.Here) is null);
+
+        await _context.DisposeComponentsAsync();
+        Assert.Equal("ui/txn", views.Here);
+    }
+
+    [Fact]
+    public void A_long_name_is_not_cut_through_a_character() => Assert.EndsWith(
+        "🙂…", _context.Services.GetRequiredService<SavedViews>().Suggest("ui/keys?key=a" + string.Concat(Enumerable.Repeat("🙂", 60))));
 
     [Fact]
     public void Views_are_renamed_removed_and_brought_back()

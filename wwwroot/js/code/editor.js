@@ -68,7 +68,7 @@
     // Browsers put the cursor at the end of the text and scroll there on focus. Moves it to the start, unless the user has moved it.
     #begin() {
       const end = this.#field.value.length;
-      if (!this.#written && this.#field.selectionStart === end && this.#field.selectionEnd === end) {
+      if (!this.#written && !this.#field.hasOwnCursor && this.#field.selectionStart === end && this.#field.selectionEnd === end) {
         this.#field.setSelectionRange(0, 0);
         requestAnimationFrame(() => {
           this.#field.scrollTop = 0;

@@ -15,6 +15,8 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 /// </summary>
 public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseService? leases = null)
 {
+    private DraftFormat? _keptFormat;
+
     /// <summary>The key as last read; null before the first read, and when it does not exist.</summary>
     public KeyValue? Current { get; private set; }
 
@@ -64,12 +66,15 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
     /// <summary>The key has a newer revision, which is not shown because of the draft.</summary>
     public bool Outdated { get; private set; }
 
+    /// <summary>The last read has not found the key.</summary>
+    public bool IsGone { get; private set; }
+
     public async Task LoadAsync(byte[] key, CallContext call)
     {
         try
         {
             KeyValue? currentPair = await ReadAsync(key, call);
-            ReadError = null;
+            (ReadError, IsGone) = (null, currentPair is null);
             bool isFirstRead = !Loaded;
             Loaded = true;
             if (Editing)
@@ -78,7 +83,7 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
                 Current = isFirstRead ? currentPair : Current;
                 if (isFirstRead)
                 {
-                    Value = new ValueDraft(currentPair?.Value.Memory ?? default, Draft, DraftIsHex, key);
+                    Value = new ValueDraft(currentPair?.Value.Memory ?? default, Draft, DraftIsHex, key, _keptFormat);
                 }
 
                 Outdated = (currentPair?.ModRevision ?? 0) != DraftRevision;
@@ -102,6 +107,7 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
     public void BeginEdit()
     {
         Editing = true;
+        _keptFormat = null;
         DraftRevision = Current?.ModRevision ?? 0;
         Lease.Reset();
         Value = ValueDraft.Of(Current?.Value.Memory ?? default, Current?.Key.Memory ?? default);
@@ -110,10 +116,12 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
     }
 
     /// <summary>Continues a draft that was started on another node. Saving it replaces the revision that it is based on, not a newer one.</summary>
-    public void ResumeEdit(string draft, long revision, bool isHex)
+    /// <param name="format">Null if the draft was kept without it.</param>
+    public void ResumeEdit(string draft, long revision, bool isHex, DraftFormat? format = null)
     {
         Editing = true;
-        Value = new ValueDraft(Current?.Value.Memory ?? default, draft, isHex, Current?.Key.Memory ?? default);
+        _keptFormat = format;
+        Value = new ValueDraft(Current?.Value.Memory ?? default, draft, isHex, Current?.Key.Memory ?? default, format);
         DraftSerial++;
         DraftRevision = revision;
         DraftProblem = null;
@@ -227,7 +235,19 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
             return false;
         }
 
-        if (Value.ToBytes() is not { } value)
+        ValueDraft draft = Value;
+        byte[]? value;
+        try
+        {
+            value = draft.Format.IsMixed ? await ledger.InterpretAsync(draft.ToBytes, call) : draft.ToBytes();
+        }
+        catch (EtcdException e)
+        {
+            Error = e.Error;
+            return false;
+        }
+
+        if (value is null)
         {
             DraftProblem = "Hex needs pairs of the digits 0 to 9 and a to f.";
             return false;
@@ -275,6 +295,12 @@ public sealed class KeyEditor(IKeyValueService keys, Ledger ledger, ILeaseServic
         }
 
         Conflict = Conflict is { } conflict ? conflict with { Base = await FindBaseAsync(key, call) } : null;
+        if (Conflict?.Base is { } own && own != Current)
+        {
+            // A kept draft has its text, but not the end of each line.
+            Value = Value.MergedWith(own.Value.Memory, Draft);
+        }
+
         return false;
     }
 

@@ -7,7 +7,8 @@ namespace WebEtcd.Dashboard.Pages.Keys.Detail;
 /// <summary>
 /// A value as editable text. Text keeps its line ends and its byte order mark; other values are edited in hex. JSON on a single line is indented for editing, unless
 /// that makes it too long, and saved on a single line again.
-/// It is immutable. Only <see cref="ReadSyntax"/> and <see cref="BreakOf"/> interpret values, so only they need the admission.
+/// It is immutable. <see cref="ReadSyntax"/>, <see cref="BreakOf"/> and <see cref="ComparedWith"/> need a grant, and so does
+/// <see cref="ToBytes"/> for mixed line ends.
 /// </summary>
 public sealed class ValueDraft
 {
@@ -18,12 +19,7 @@ public sealed class ValueDraft
     private const int MaxHexBytes = 1 << 20;
 
     private readonly ReadOnlyMemory<byte> _key;
-
-    // The replaced text, if it has other line ends than LF.
-    private readonly string? _textWithCarriageReturns;
-    private readonly bool _hasOrderMark;
-    private readonly bool _isCompact;
-    private readonly bool _isSpaced;
+    private readonly ReadOnlyMemory<byte> _replaced;
 
     // All texts that replace one value share it. Its work may be interrupted, so it must not keep an exception.
     private readonly Lazy<BaseSyntax> _baseSyntax;
@@ -31,17 +27,13 @@ public sealed class ValueDraft
     /// <param name="replaced">The value that the draft replaces, which decides about format, line ends and layout.</param>
     /// <param name="text">Null for the text of that value.</param>
     /// <param name="key">Its extension can name the format. Empty while the key has no name.</param>
-    public ValueDraft(ReadOnlyMemory<byte> replaced, string? text, bool isHex, ReadOnlyMemory<byte> key)
+    /// <param name="format">The format of a kept draft, whose own base may be gone; null for that of the replaced value.</param>
+    public ValueDraft(ReadOnlyMemory<byte> replaced, string? text, bool isHex, ReadOnlyMemory<byte> key, DraftFormat? format = null)
     {
-        _key = key;
-        string stored = isHex ? "" : Encoding.UTF8.GetString(TextMarks.Strip(replaced).Span);
+        (_key, _replaced) = (key, replaced);
         _baseSyntax = new(() => BaseSyntax.Of(key.Span, replaced), LazyThreadSafetyMode.PublicationOnly);
-        _textWithCarriageReturns = stored.Contains('\r', StringComparison.Ordinal) ? stored : null;
-        _hasOrderMark = TextMarks.HasOrderMark(replaced.Span);
-        _isSpaced = IsCompact(stored, isSpaced: true);
-        _isCompact = _isSpaced || IsCompact(stored, isSpaced: false);
+        Format = format ?? DraftFormat.Of(isHex ? "" : TextOf(replaced), !isHex && TextMarks.HasOrderMark(replaced.Span));
         IsHex = isHex;
-        Marks = isHex ? null : TextMarks.Describe(replaced.Span);
         BaseText = Show(replaced);
         Text = text ?? BaseText;
     }
@@ -53,11 +45,11 @@ public sealed class ValueDraft
 
     public bool IsHex { get; }
 
-    /// <summary>Describes the byte order mark and the line ends that the value keeps; null for LF line ends without a byte order mark.</summary>
-    public string? Marks { get; }
+    /// <summary>Plain for hex.</summary>
+    public DraftFormat Format { get; }
 
     /// <summary>Whether the text is saved on a single line, as the replaced value was.</summary>
-    private bool WillBeCompact => _isCompact && Text.Contains('\n', StringComparison.Ordinal) && DraftCheck.Of(Text, ValueFormat.Json) is null;
+    private bool WillBeCompact => Format.IsCompact && Text.Contains('\n', StringComparison.Ordinal) && DraftCheck.Of(Text, ValueFormat.Json) is null;
 
     /// <summary>Whether a value is small enough to be edited.</summary>
     public static bool Fits(ReadOnlySpan<byte> value) => value.Length <= MaxHexBytes || (value.Length <= MaxTextBytes && KeyText.IsText(value));
@@ -79,9 +71,19 @@ public sealed class ValueDraft
             return HexBytes.Format(value.Span);
         }
 
-        string text = LineEnds.ToLineFeeds(Encoding.UTF8.GetString(TextMarks.Strip(value).Span));
+        string text = LineEnds.ToLineFeeds(TextOf(value));
         int maxCharacters = MaxTextBytes - (Encoding.UTF8.GetByteCount(text) - text.Length);
-        return (_isCompact && IsCompact(text, _isSpaced) ? JsonLayout.Expand(text, maxCharacters) : null) ?? text;
+        bool isIndented = Format.IsCompact && DraftFormat.IsOneLineOfJson(text, Format.IsSpaced);
+        return (isIndented ? JsonLayout.Expand(text, maxCharacters) : null) ?? text;
+    }
+
+    /// <summary>Returns two texts that differ in each line whose stored bytes differ. JSON that returns to one line is compared indented.</summary>
+    /// <param name="version">Null for the replaced value.</param>
+    public (string Before, string After) ComparedWith(ReadOnlyMemory<byte>? version = null)
+    {
+        ReadOnlyMemory<byte> value = version ?? _replaced;
+        string before = Format.IsCompact && !WillBeCompact ? LineEnds.ToLineFeeds(TextOf(value)) : version is null ? BaseText : Show(value);
+        return (before, Format.IsMixed ? LineEnds.MarkChanged(TextOf(_replaced), Text) : Text);
     }
 
     /// <summary>The bytes to save; null when the text is invalid hex.</summary>
@@ -92,11 +94,11 @@ public sealed class ValueDraft
             return HexBytes.TryParse(Text);
         }
 
-        string text = WillBeCompact ? JsonLayout.Compact(Text, _isSpaced)
-            : _textWithCarriageReturns is { } original ? LineEnds.Restore(original, Text)
-            : Text;
+        string text = WillBeCompact ? JsonLayout.Compact(Text, Format.IsSpaced)
+            : Format.IsMixed && !_replaced.IsEmpty ? LineEnds.Restore(TextOf(_replaced), Text)
+            : Text.Replace("\n", Format.LineEnd, StringComparison.Ordinal);
         byte[] value = Encoding.UTF8.GetBytes(text);
-        return _hasOrderMark ? TextMarks.Mark(value) : value;
+        return Format.HasOrderMark ? TextMarks.Mark(value) : value;
     }
 
     public DraftSyntax ReadSyntax()
@@ -122,10 +124,7 @@ public sealed class ValueDraft
         return copy;
     }
 
-    // Whether the text is JSON on one line, with the spaces that programs write. Other spaces are formatting by hand, which is kept.
-    private static bool IsCompact(string text, bool isSpaced) =>
-        text is ['{' or '[', ..] && !text.Contains('\n', StringComparison.Ordinal)
-        && DraftCheck.Of(text, ValueFormat.Json) is null && JsonLayout.Compact(text, isSpaced) == text;
+    private static string TextOf(ReadOnlyMemory<byte> value) => Encoding.UTF8.GetString(TextMarks.Strip(value).Span);
 
     /// <param name="IsToml">Files such as .env and INI look like TOML, but follow other rules.</param>
     private sealed record BaseSyntax(ValueFormat Format, bool IsToml, bool HasComments)

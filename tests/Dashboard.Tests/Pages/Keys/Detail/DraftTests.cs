@@ -41,6 +41,20 @@ public sealed class DraftTests
     }
 
     [Fact]
+    public async Task A_resumed_draft_of_a_deleted_key_keeps_the_end_of_each_line()
+    {
+        const string Stored = "a\r\nb\nc\r\n";
+        _store.Put("k", Stored);
+        _store.Delete("k");
+        _editor.ResumeEdit("a\nb\nc\nd", 3, isHex: false, DraftFormat.Of(Stored, hasOrderMark: false));
+        await _editor.LoadAsync(Key, CallContext.None);
+        Assert.True(_editor.IsGone);
+        Assert.False(await _editor.SaveAsync(Key, CallContext.None));
+        Assert.True(await _editor.OverwriteAsync(Key, CallContext.None));
+        Assert.Equal((Stored + "d", false), (_editor.Current!.Value.ToStringUtf8(), _editor.IsGone));
+    }
+
+    [Fact]
     public async Task Canceling_a_resumed_draft_shows_the_key()
     {
         _editor.ResumeEdit("mine", 2, isHex: false);

@@ -1,8 +1,11 @@
 using AngleSharp.Dom;
 using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Pages.Keys.Browse;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using static WebEtcd.Testing.Fakes.StoredObject;
@@ -33,6 +36,34 @@ public sealed class ShownValueTests : IAsyncDisposable
         string value = $"[{string.Join(',', Enumerable.Repeat(1, (bytes / 2) - 1))} ]";
         _context.Store.Put("k", value);
         Assert.Equal(isCopied ? ("Copy the value", value) : null, CopyOf("key=k"));
+    }
+
+    [Theory]
+    [InlineData("\uFEFFa", true)]
+    [InlineData("a", false)]
+    public void A_byte_order_mark_reaches_the_copy_button_as_an_attribute(string value, bool hasMark)
+    {
+        _context.Store.Put("k", value);
+        IElement button = _context.Open<KeysPage>("/ui/keys?key=k").WaitForElement("code-view [data-copy]");
+        Assert.Equal((hasMark, hasMark ? "a" : ""), (button.HasAttribute("data-order-mark"), button.GetAttribute("data-copy")));
+    }
+
+    [Theory]
+    [InlineData("password", "", false)]
+    [InlineData("password", "&rev=3", false)]
+    [InlineData("port", "", true)]
+    public async Task A_panel_that_follows_the_cursor_hides_a_secret_until_the_key_is_opened(string key, string query, bool isShown)
+    {
+        _context.Store.Put(key, "hunter2");
+        _context.Store.Put("a", "1");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=a" + query);
+        await page.InvokeAsync(() => page.FindComponent<KeyTable>().Instance.Open(key));
+        page.WaitForAssertion(() => Assert.Contains(isShown ? "hunter2" : "Press Enter", page.Find(".panel .value").TextContent, StringComparison.Ordinal));
+        Assert.Equal(isShown, page.Markup.Contains("hunter2", StringComparison.Ordinal));
+
+        string link = page.Find($"[data-key={key}] .entry").GetAttribute("href")!;
+        await page.InvokeAsync(() => _context.Services.GetRequiredService<NavigationManager>().NavigateTo(link));
+        page.WaitForAssertion(() => Assert.Equal("hunter2", page.Find(".panel .value").TextContent));
     }
 
     [Fact]

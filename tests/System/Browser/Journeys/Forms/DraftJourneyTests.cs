@@ -38,6 +38,28 @@ public sealed class DraftJourneyTests(ChromiumFixture chromium)
         await tab.Page.WaitForFunctionAsync("() => !webetcdDrafts.any()");
     }
 
+    [Theory]
+    [InlineData(4, "port00=1\r\ntimeout=30")]
+    [InlineData(17, "port=1\r\ntimeout=3000")]
+    public async Task A_draft_returns_with_its_cursor_and_its_format(int cursor, string saved)
+    {
+        await using RealNode node = await RealNode.StartBusyAsync();
+        await using CutPage tab = await CutPage.OpenAsync(chromium, node);
+        await tab.EditAsync("app", "port=1\r\ntimeout=3");
+        await tab.Value.FillAsync("port=1\ntimeout=30");
+        await tab.Value.EvaluateAsync("(field, at) => field.setSelectionRange(at, at)", cursor);
+        await node.PutAsync("app", "one line");
+
+        await tab.Page.ReloadAsync();
+        await Expect(tab.Value).ToBeFocusedAsync();
+        await tab.Page.Keyboard.TypeAsync("00");
+        await Expect(tab.Page.Locator(".editor__state")).ToContainTextAsync("CRLF");
+        await tab.Button("Save").ClickAsync();
+        await tab.Button("Overwrite with mine").ClickAsync();
+        await Expect(tab.Value).ToHaveCountAsync(0);
+        Assert.Equal(saved, await tab.StoredAsync("app"));
+    }
+
     [Fact]
     public async Task A_draft_that_never_reaches_the_node_returns_with_the_next_load()
     {
