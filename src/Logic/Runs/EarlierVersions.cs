@@ -34,7 +34,7 @@ internal sealed class EarlierVersions(IKeyValueService keys, ILeaseService lease
     public async Task<IReadOnlyList<PlannedKey>> LeaveOutEqualAsync(
         IReadOnlyList<PlannedKey> plannedKeys, long revision, long currentRevision, Func<byte[], bool> isMasked, CallContext call)
     {
-        bool MayBeEqual(PlannedKey key) => key.Change == PlannedChange.Changed || (key.Intended == PlannedChange.Changed && !isMasked(key.Key));
+        bool MayBeEqual(PlannedKey key) => (key.Intended ?? key.Change) == PlannedChange.Changed && !isMasked(key.Key);
         byte[][] changed = [.. plannedKeys.Where(MayBeEqual).Select(static key => key.Key)];
         List<Content?> earlier = await new KeyReader(keys, revision).ReadAsync(changed, Content.Of, call);
         List<Content?> current = await new KeyReader(keys, currentRevision).ReadAsync(changed, Content.Of, call);

@@ -62,7 +62,8 @@ internal static class NodeOptionsParser
             }
 
             SetOption(flag, options, text, place, errors, warnings);
-            effective.Add(new EffectiveOption(flag.Name, flag.IsSecret ? Flag.Mask : text, value?.Origin ?? OptionOrigin.Default, value?.Place ?? ""));
+            string shown = flag.IsSecret && text.Length > 0 ? Flag.Mask : text;
+            effective.Add(new EffectiveOption(flag.Name, shown, value?.Origin ?? OptionOrigin.Default, value?.Place ?? ""));
         }
 
         CheckFixedFlags(sources, options.Cluster, errors, warnings);

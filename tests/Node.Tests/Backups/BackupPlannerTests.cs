@@ -36,6 +36,16 @@ public sealed class BackupPlannerTests : IDisposable
         Assert.Single(planner.FindOverdue(hasLeader: true));
     }
 
+    [Theory]
+    [InlineData(true, "There is no successful backup yet")]
+    [InlineData(false, "its backups are unknown")]
+    public void Only_a_location_that_was_read_is_said_to_have_no_backup(bool isListed, string sentence)
+    {
+        var planner = new BackupPlanner(BackupPace.Parse("6h")!, _folder.FullName, areEncrypted: false, _time);
+        planner.PlanAfterAttempt(isListed ? [] : null, "Access denied");
+        Assert.Contains(sentence, Assert.Single(planner.FindProblems()).Cause, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_backup_from_the_future_is_a_finding_until_it_is_deleted_and_delays_nothing()
     {

@@ -125,6 +125,17 @@ public sealed class ChainRulesTests
         Assert.Equal(isTrusted, ChainRules.FindStandbyListing(state, Moment(leader, nowMs)) is not null);
     }
 
+    [Theory]
+    [InlineData(50, 1)]
+    [InlineData(70, 70)]
+    public void A_base_that_waits_for_its_piece_begins_no_new_period(int position, long start)
+    {
+        AddChain(7, end: 50, writer: 1);
+        _place.AddBase(7, 70, _place.AddBackup(NoteOf(70, OwnDirectory)), OwnDirectory);
+        ChainState writing = Start with { Role = ChainRole.Writing, Chain = 7, Position = At(position), PeriodStart = At(1) };
+        Assert.Equal(start, List(writing, Moment(leader: 1)).PeriodStart!.Revision);
+    }
+
     [Fact]
     public void A_writer_leaves_its_chain_for_good_when_another_history_continues_it()
     {

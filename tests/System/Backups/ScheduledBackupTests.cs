@@ -51,7 +51,7 @@ public sealed class ScheduledBackupTests : ClusterTest
             CommandRun run = await RunAsync(cluster.Members[0], "doctor", "--endpoints", cluster.Members[0].Ports.ClientUrl);
             return run.ExitCode == 1 && run.Output.Contains("Scheduled backups have a problem", StringComparison.Ordinal) ? run : null;
         });
-        Assert.Contains("There is no successful backup yet", found.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("The last successful backup", found.Output, StringComparison.Ordinal);
     }
 
     private Task<ServerCluster> StartAsync(TestDirectory directory, string schedule)

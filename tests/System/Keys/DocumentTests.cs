@@ -39,8 +39,8 @@ public sealed class DocumentTests
         JsonElement description = api.Root;
         int calls = 0;
 
-        // Tokens and passwords need a user, whom a new node does not have. A restore needs a backup, and leases and runs have no ID in advance.
-        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|restore|leases/|runs/")))
+        // Tokens and passwords need a user, whom a new node does not have. Leases and runs have no ID in advance.
+        foreach (JsonProperty path in description.GetProperty("paths").EnumerateObject().Where(path => !Regex.IsMatch(path.Name, "tokens|password|leases/|runs/")))
         {
             Assert.StartsWith("/api/v1/", path.Name, StringComparison.Ordinal);
             foreach (JsonProperty operation in path.Value.EnumerateObject())
@@ -54,7 +54,7 @@ public sealed class DocumentTests
                 calls++;
             }
         }
-        Assert.Equal(38, calls);
+        Assert.Equal(40, calls);
 
         // The gateway has its own OpenAPI document.
         string gateway = await node.Http.GetStringAsync(new Uri("/swagger/v3/swagger.json", UriKind.Relative));

@@ -13,7 +13,9 @@ internal sealed record RevisionComparison(BulkPlan Plan, string? NextCursor)
     public const int MaxKeys = 1000;
 
     /// <exception cref="Shared.Errors.EtcdException">A revision is compacted or in the future, or the user may not read the keys.</exception>
-    public static async Task<RevisionComparison> ReadAsync(IKeyBrowserService browser, DiffAddress address, CallContext call)
+    /// <param name="isMasked">The values of these keys cannot be compared, so they differ if they were written.</param>
+    public static async Task<RevisionComparison> ReadAsync(
+        IKeyBrowserService browser, EarlierVersions versions, Func<byte[], bool> isMasked, DiffAddress address, CallContext call)
     {
         List<PlannedKey> keys = [];
         byte[]? cursor = PageCursor.Decode(address.Cursor);
@@ -26,7 +28,8 @@ internal sealed record RevisionComparison(BulkPlan Plan, string? NextCursor)
         }
         while (cursor is not null && keys.Count < MaxKeys);
 
-        return new RevisionComparison(new BulkPlan(RunKind.Restore, address.From, keys) { RestoredRevision = to }, PageCursor.Encode(cursor));
+        IReadOnlyList<PlannedKey> differing = await versions.LeaveOutEqualAsync(keys, address.From, to, isMasked, call);
+        return new RevisionComparison(new BulkPlan(RunKind.Restore, address.From, differing) { RestoredRevision = to }, PageCursor.Encode(cursor));
     }
 
     private static PlannedChange ChangeOf(KeyChangeKind kind) => kind switch

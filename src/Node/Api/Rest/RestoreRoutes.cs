@@ -38,7 +38,7 @@ internal sealed class RestoreRoutes(IBackupReadService backups, BulkCalls bulk, 
                 + "Keys that have a lease now are spared. Only root can restore from a backup.")
             .WithParameters(
                 folder,
-                Text("revision", "The revision or time to go back to: 1h30m ago, 14:00, or 2030-01-31T14:00."),
+                Text("revision", "The revision or time to go back to: 1h30m ago, 14:00, or 2030-01-31T14:00.", "now"),
                 Text("backup", "The name of a listed backup. Without it and without 'revision', the body is read."),
                 BulkCall.DryRun,
                 BulkCall.UnchangedSince,

@@ -31,6 +31,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
     private volatile ClockReading _planned = new(time.GetUtcNow(), time.GetTimestamp());
     private volatile BackupState _state = new(address, areEncrypted, LastAt: null, LastBytes: 0, Problem: null, time.GetUtcNow());
     private volatile string[] _futureNames = [];
+    private volatile bool _hasListed;
     private bool _hasPlan;
     private DateTimeOffset? _savedAt;
 
@@ -127,9 +128,10 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
         }
     }
 
-    private static string DescribeLast(BackupState state) => state.LastAt is { } lastAt
+    private string DescribeLast(BackupState state) => state.LastAt is { } lastAt
         ? string.Create(CultureInfo.InvariantCulture, $"The last successful backup was taken at {lastAt.UtcDateTime:yyyy-MM-dd HH:mm} UTC")
-        : "There is no successful backup yet";
+        : _hasListed ? "There is no successful backup yet"
+        : "The location has not been read since this member started, so its backups are unknown";
 
     private BackupState Plan(IReadOnlyList<NamedBackup>? listed, string? problem)
     {
@@ -142,6 +144,7 @@ internal sealed class BackupPlanner(BackupPace schedule, string address, bool ar
         long lastBytes = _state.LastBytes;
         if (listed is not null)
         {
+            _hasListed = true;
             ILookup<bool, NamedBackup> byIsInFuture = listed.ToLookup(backup => WallClock.IsInFuture(backup.TakenAt, now));
             _futureNames = [.. byIsInFuture[true].Select(backup => backup.File.Name)];
             NamedBackup? last = byIsInFuture[false].FirstOrDefault(backup => backup.Counts);

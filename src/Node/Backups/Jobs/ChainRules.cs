@@ -141,7 +141,9 @@ internal static class ChainRules
         return state with
         {
             FirstIndex = (chain?.FirstPieceStart ?? state.Position)?.Index ?? 0,
-            PeriodStart = period?.Start,
+
+            // A new base looks like a period of its own until the writer has saved the piece that leads to it.
+            PeriodStart = (hasLaterBase && keepsWriting ? state.PeriodStart : null) ?? period?.Start,
             Restorable = period?.End,
             NeedsPiece = chain is null || hasLaterBase,
             Gap = LaterGap(state.Gap, chain?.FindLastGap(), now),

@@ -2,6 +2,7 @@ using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
@@ -15,11 +16,12 @@ public sealed class BackupListTests : IAsyncDisposable
 
     private readonly DashboardContext _context = new();
     private readonly Bucket _bucket = new();
+    private readonly SteppingTime _time = new();
     private readonly IRenderedComponent<KeysPage> _page;
 
     public BackupListTests()
     {
-        _context.Services.AddSingleton<IBackupReadService>(_bucket);
+        _context.Services.AddSingleton<IBackupReadService>(_bucket).AddSingleton<TimeProvider>(_time);
         _page = _context.Open<KeysPage>("/ui/restore?prefix=app/&backup=1");
     }
 
@@ -32,6 +34,16 @@ public sealed class BackupListTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public async Task A_file_can_be_chosen_only_in_a_live_page()
+    {
+        await using PageHost host = await PageHost.StartAsync();
+        string page = await host.Client.GetStringAsync(new Uri("/ui/diff?prefix=app/&with=file", UriKind.Relative));
+        Assert.Matches("<input[^>]*bulk-file[^>]* disabled", page);
+        Assert.False(_page.Find("input[type=file]").HasAttribute("disabled"));
+    }
+
+    [Fact]
     public void A_failed_list_is_read_again_on_request()
     {
         _bucket.Answer.SetException(new EtcdException(StatusCode.FailedPrecondition, "Connection refused"));
@@ -40,6 +52,18 @@ public sealed class BackupListTests : IAsyncDisposable
         _page.Find(ListButton).Click();
         _page.WaitForElement(".backups__choice");
         Assert.Empty(_page.FindAll(".backups [role=alert]"));
+    }
+
+    [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public void A_failed_list_is_read_again_by_itself()
+    {
+        _bucket.Answer.SetException(new EtcdException(StatusCode.FailedPrecondition, "Connection refused"));
+        _page.WaitForElement(".backups [role=alert]");
+        _bucket.Hold("a.db");
+        _time.Step(TimeSpan.FromSeconds(30));
+        _context.Observer.Publish(_context.Observer.Current);
+        Assert.Equal("a.db", _page.WaitForElement(".backups__choice .mono", DashboardContext.Patience).TextContent);
     }
 
     [Fact]

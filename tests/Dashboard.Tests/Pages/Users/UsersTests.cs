@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Users;
 using WebEtcd.Dashboard.Tests.Rendering;
+using WebEtcd.Shared.Observation;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 
@@ -131,6 +132,37 @@ public sealed class UsersTests : IAsyncDisposable
         Assert.Equal((Permission.Types.Type.Read, "/app/", "/app0"), (given.PermType, given.Key.ToStringUtf8(), given.RangeEnd.ToStringUtf8()));
         page.Find(".grants__item button").Click();
         page.WaitForAssertion(() => Assert.Empty(_context.Access.Roles["app"].Permissions), DashboardContext.Patience);
+    }
+
+    [Theory]
+    [InlineData("/app/", true)]
+    [InlineData("/other/", false)]
+    public void A_grant_says_which_permission_it_has_replaced(string prefix, bool replaces)
+    {
+        On();
+        _context.Access.AddRole("app");
+        IRenderedComponent<UsersPage> page = _context.Open<UsersPage>("/ui/users?show=roles&name=app");
+        foreach ((string type, string key) in new[] { ("Read", "/app/"), ("Write", prefix) })
+        {
+            page.Find("select[name=type]").Change(type);
+            page.Find("input[name=key]").Change(key);
+            page.Find(".permission-form").Submit();
+            page.WaitForAssertion(() => Assert.Contains($"may {type}", page.Find(".notice").TextContent, StringComparison.OrdinalIgnoreCase));
+        }
+
+        Assert.Equal(replaces, page.Find(".notice").TextContent.Contains("replaced its permission to read them", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Turning_it_on_warns_of_a_member_that_would_stay_open(bool isReachable)
+    {
+        ClusterView view = new(1, 1, [new() { Name = "n1", Reachable = true }, new() { Name = "n2", Reachable = isReachable }], [], []);
+        EnablePlan plan = new(new AuthSetup(HasRoot: true, HasPassword: true, HasRole: true), [], []);
+        IRenderedComponent<AuthEnableDialog> dialog = _context.Render<AuthEnableDialog>(set => set.Add(p => p.Plan, plan).Add(p => p.View, view));
+        Assert.Equal(!isReachable, dialog.Markup.Contains("n2 does not answer.", StringComparison.Ordinal));
+        Assert.DoesNotContain("n1", dialog.Find("dialog").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Http;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Logic.Formatting;
 using WebEtcd.Logic.Runs;
@@ -38,6 +39,12 @@ public abstract class BulkComponent : AddressedPage
 
     /// <summary>The form has changed since the dry run that is shown.</summary>
     private protected bool IsOutdated { get; private set; }
+
+    /// <summary>The live page replaces this one, and cannot take over a file that was chosen in it.</summary>
+    private protected bool IsPrerendered => FirstRequest is not null;
+
+    [CascadingParameter]
+    private HttpContext? FirstRequest { get; set; }
 
     // A plan belongs to one revision, so later changes of the cluster do not change what is shown.
     private protected override Task ClusterChangedAsync() => Task.CompletedTask;

@@ -1,5 +1,6 @@
 using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
+using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Rendering;
 
@@ -51,8 +52,36 @@ public sealed class DifferencesTests : IAsyncDisposable
         page.FindAll(".bulk__fates button").Single(button => button.TextContent == "1 only in the target").Click();
         page.Find("thead input").Change(true);
         Assert.Contains("1 key will be deleted.", page.Find(".bulk__run").TextContent, StringComparison.Ordinal);
-        Run(page, "3 keys promoted.");
+        Run(page, "2 keys promoted, 1 deleted.");
         Assert.Equal("a=equal fresh=yes limit=20", Production);
+    }
+
+    [Fact]
+    public void Unticking_all_unticks_a_deletion_too_and_a_link_keeps_the_page()
+    {
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>(Promotion);
+        page.WaitForElement("thead input").Change(true);
+        page.FindAll("tbody input")[2].Change(true);
+        Assert.Equal("Promote 3 keys", page.Find(".bulk__run .button").TextContent);
+        page.Find("thead input").Change(false);
+        Assert.Equal("Promote 0 keys", page.Find(".bulk__run .button").TextContent);
+        page.WaitForElement(".differences__open").Click();
+        Assert.All(page.WaitForElements(".differences__links a"), link => Assert.Equal("_blank", link.GetAttribute("target")));
+    }
+
+    [Theory]
+    [InlineData("/prod/", "/prod/old")]
+    [InlineData("/vault/", "/vault/limit /vault/old")]
+    public async Task A_key_that_has_its_earlier_value_again_is_no_difference_unless_it_is_masked(string folder, string listed)
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { MaskedPrefixes = ["/vault/"u8.ToArray()] });
+        foreach ((string name, string value) in new[] { ("limit", "1"), ("old", "1"), ("limit", "2"), ("old", "2"), ("limit", "1") })
+        {
+            context.Store.Put(folder + name, value);
+        }
+
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>($"/ui/diff?prefix={folder}&from=3");
+        page.WaitForAssertion(() => Assert.Equal(listed, string.Join(' ', Texts(page, "tbody td:first-child"))));
     }
 
     [Fact]
