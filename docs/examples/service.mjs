@@ -136,7 +136,8 @@ async function runJobs() {
   const length = JOB_SECONDS * 1000
   for (let period = -1; ; ) {
     period = Math.max(period + 1, Math.floor(Date.now() / length))
-    await sleep(Math.max(0, period * length - Date.now()))
+    // A timer of more than 24 days would fire at once.
+    while (Date.now() < period * length) await sleep(Math.min(period * length - Date.now(), 3_600_000))
     if (await withFailover(request => claim(period, request))) await runJob(period).catch(console.error)
   }
 }

@@ -40,7 +40,7 @@ internal sealed class GrantQueue(MemoryBudget memory, TimeProvider time)
                 _callers[name] = caller = new Caller(name);
             }
 
-            // Short work takes its larger grant at once if nobody needs those bytes, which saves a repetition.
+            // Short work takes its larger grant at once if no other work needs those bytes, which saves a repetition.
             if (kind is { Part: not WorkPart.Searches, Larger: { } larger } && _rotation.Count == 0 && Judge(caller, larger) == Room.Enough)
             {
                 return Give(caller, larger);

@@ -76,7 +76,7 @@ internal sealed class WorkThreads(MemoryBudget memory)
     }
 
     /// <summary>Counts work that is about to be done. The steps of all values of one call add up.</summary>
-    /// <param name="stepsOfValue">All steps for the current value, which decide if nobody awaits the work.</param>
+    /// <param name="stepsOfValue">All steps for the current value, which decide if no caller awaits the work.</param>
     /// <exception cref="ThreadNeededException">The work must be repeated with a slot, or on the value thread.</exception>
     public static void Count(long steps, long stepsOfValue)
     {

@@ -79,7 +79,7 @@ public sealed class GuideTests
             "docs/discovery.md",
             "export ENDPOINTS=",
             """
-            mkdir site && touch site/health
+            mkdir -p site secrets && touch site/health && cp ca.crt secrets/ca.pem
             /usr/bin/python3 -m http.server --bind 127.0.0.1 --directory site 8080 > /dev/null 2>&1 &
             """,
             """

@@ -4,7 +4,7 @@ public static partial class FindingCodes
 {
     public static FindingCode KeysOpen { get; } = new(
         "keys-open", FindingTopic.Settings, FindingScope.ThisMember,
-        "Authentication is off, and other machines can reach the client port.");
+        "Authentication was turned off while a client port beyond loopback relies on it.");
 
     public static FindingCode SecretFile { get; } = new(
         "secret-file", FindingTopic.Members, FindingScope.AllMembers,
