@@ -21,6 +21,12 @@ public sealed class DoctorPlanTests
         Assert.Equal(0, exitCode);
     }
 
+    [Theory]
+    [InlineData("""{"member":"n1","checks":[]}""", "")]
+    [InlineData("""{"member":"n1"}""", "|Checks:|  not known: The checks of n1 could not be read.")]
+    public void Only_checks_that_are_missing_are_called_unread(string findings, string lines) => Assert.Equal(
+        lines, string.Join('|', DoctorSummary.LinesOf([new DoctorAnswer(new Uri("http://n1"), JsonElement.Parse(findings))], null, null)));
+
     [Fact]
     public async Task Without_any_member_the_way_to_a_plan_is_named()
     {

@@ -1,4 +1,4 @@
-using WebEtcd.Peers.Tests.Fakes;
+using Microsoft.Extensions.Time.Testing;
 
 namespace WebEtcd.Peers.Tests;
 
@@ -33,24 +33,24 @@ public sealed class LinkReadinessTests
             _ => s_linked,
         };
         ulong[] expected = isAwaited ? [2] : [];
-        Assert.Equal(expected, new LinkReadiness(new SetTime()).FindAwaited([leader, voter]));
+        Assert.Equal(expected, new LinkReadiness(new FakeTimeProvider()).FindAwaited([leader, voter]));
     }
 
     [Fact]
     public void The_wait_has_a_limit()
     {
-        var time = new SetTime();
+        var time = new FakeTimeProvider();
         var readiness = new LinkReadiness(time);
-        time.Elapsed = LinkReadiness.MaxWait - TimeSpan.FromSeconds(1);
+        time.SetUtcNow(time.Start + LinkReadiness.MaxWait - TimeSpan.FromSeconds(1));
         Assert.Single(readiness.FindAwaited([s_oneWay]));
-        time.Elapsed = LinkReadiness.MaxWait;
+        time.SetUtcNow(time.Start + LinkReadiness.MaxWait);
         Assert.Empty(readiness.FindAwaited([s_oneWay]));
     }
 
     [Fact]
     public void The_restart_of_the_next_member_leaves_this_one_ready()
     {
-        var readiness = new LinkReadiness(new SetTime());
+        var readiness = new LinkReadiness(new FakeTimeProvider());
         Assert.Empty(readiness.FindAwaited([s_linked]));
         Assert.Empty(readiness.FindAwaited([s_oneWay]));
     }

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Peers.Links;
 using WebEtcd.Peers.Protocol;
 using WebEtcd.Peers.Tests.Fakes;
@@ -72,7 +73,7 @@ public sealed class NewAddressTests
     public async Task A_noted_address_is_only_for_its_name_and_expires()
     {
         var disk = new FakePeerHandler();
-        var time = new SetTime();
+        var time = new FakeTimeProvider();
         disk.WriteAddresses("no row\n"u8.ToArray());
         var before = new RecentAddresses(disk, time, NullLogger.Instance);
         before.Add(_url, IPAddress.IPv6Loopback);
@@ -81,7 +82,7 @@ public sealed class NewAddressTests
         var after = new RecentAddresses(disk, time, NullLogger.Instance);
         Assert.Equal(IPAddress.IPv6Loopback, after.Find(_url));
         Assert.Null(after.Find(new Uri("http://third.test:2380")));
-        time.Elapsed = RecentAddresses.Lifetime;
+        time.Advance(RecentAddresses.Lifetime);
         Assert.Null(after.Find(_url));
     }
 

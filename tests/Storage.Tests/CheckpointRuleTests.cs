@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Raft;
 using WebEtcd.Storage.Checkpoints;
 
@@ -189,7 +190,7 @@ public sealed class CheckpointRuleTests
     public async Task The_interval_begins_with_the_first_new_entry_and_is_longer_while_the_tables_outweigh_the_log(
         int tableBytes, int entries, int seconds)
     {
-        var clock = new Clock();
+        var clock = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
         StorageOptions options = Options(checkpointEntries: 0, catchUp: 0) with { CheckpointInterval = TimeSpan.FromSeconds(30) };
         using (NodeStorage storage = _member.Open(options, clock))
         {
@@ -199,7 +200,7 @@ public sealed class CheckpointRuleTests
             // A commit index is no entry: the checkpoint would be the same.
             storage.Append(new HardState(1, 1, _last), [], sync: true);
             Assert.Null(storage.View().Wal!.DueAt);
-            clock.Seconds += 3600;
+            clock.Advance(TimeSpan.FromSeconds(3600));
             Assert.False(storage.CheckpointDue);
             Append(storage, entries);
             AssertDueInTime(storage);
@@ -211,10 +212,10 @@ public sealed class CheckpointRuleTests
         void AssertDueInTime(NodeStorage storage)
         {
             Assert.False(storage.CheckpointDue);
-            clock.Seconds += seconds - 1;
+            clock.Advance(TimeSpan.FromSeconds(seconds - 1));
             Append(storage, 1);
             Assert.False(storage.CheckpointDue);
-            clock.Seconds++;
+            clock.Advance(TimeSpan.FromSeconds(1));
             Assert.True(storage.CheckpointDue);
             Assert.Equal(clock.GetUtcNow(), storage.View().Wal!.DueAt);
         }
@@ -242,14 +243,5 @@ public sealed class CheckpointRuleTests
             _last++;
             storage.Append(new HardState(term, 1, 0), [new Entry(term, _last, EntryType.Normal, new byte[200])], sync: true);
         }
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long GetTimestamp() => Seconds * TimestampFrequency;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddSeconds(Seconds);
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Shared.Observation;
 using WebEtcd.Storage.Wal;
 
@@ -5,7 +6,7 @@ namespace WebEtcd.Storage.Tests;
 
 public sealed class SyncLatencyTests
 {
-    private readonly StandingTime _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly SyncLatency _latency;
 
     public SyncLatencyTests() => _latency = new SyncLatency(new NullObserver(), TimeSpan.FromMilliseconds(100), _time);
@@ -102,16 +103,5 @@ public sealed class SyncLatencyTests
     {
         (LatencyView quantiles, int count, _) = _latency.Recent();
         return (quantiles.P50.TotalMilliseconds, count);
-    }
-
-    private sealed class StandingTime : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _ticks;
-
-        public void Advance(TimeSpan by) => _ticks += by.Ticks;
     }
 }

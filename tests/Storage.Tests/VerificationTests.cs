@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Storage.Checkpoints;
 using WebEtcd.Storage.Disk;
 using WebEtcd.Storage.Revisions;
@@ -12,7 +13,7 @@ public sealed class VerificationTests : IDisposable
 {
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private readonly SnapshotSender _member = new();
-    private readonly Clock _clock = new();
+    private readonly FakeTimeProvider _clock = new(new DateTimeOffset(2030, 1, 31, 0, 0, 0, TimeSpan.Zero));
 
     public VerificationTests()
     {
@@ -401,18 +402,5 @@ public sealed class VerificationTests : IDisposable
         }
 
         return copy;
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        private long _ticks = 1;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => _ticks;
-
-        public override DateTimeOffset GetUtcNow() => new DateTimeOffset(2030, 1, 31, 0, 0, 0, TimeSpan.Zero).AddTicks(_ticks - 1);
-
-        public void Advance(TimeSpan time) => _ticks += time.Ticks;
     }
 }

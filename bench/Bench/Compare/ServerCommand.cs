@@ -40,9 +40,8 @@ internal sealed record ServerCommand(string Name, string Path)
     /// <summary>Returns the name of a flag in this server's version. Before 3.6, etcd had some flags only with a prefix.</summary>
     public async Task<string> NameOfFlagAsync(string flag)
     {
-        using Process help = Process.Start(StartInfo("--help")) ?? throw new IOException($"cannot start {Path}");
-        string[] texts = await Task.WhenAll(help.StandardOutput.ReadToEndAsync(), help.StandardError.ReadToEndAsync());
-        return texts.Any(text => text.Contains($"--{flag}", StringComparison.Ordinal)) ? flag : $"experimental-{flag}";
+        ProcessTextOutput help = await Process.RunAndCaptureTextAsync(StartInfo("--help"));
+        return (help.StandardOutput + help.StandardError).Contains($"--{flag}", StringComparison.Ordinal) ? flag : $"experimental-{flag}";
     }
 
     public DnsEndPoint Endpoint(int clientPort)

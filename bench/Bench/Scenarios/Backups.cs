@@ -37,12 +37,10 @@ internal static class Backups
     {
         ServerCommand tool = Path.GetFileName(system.Path) == "etcd" ? system with { Path = system.Path + "utl" } : system;
         ProcessStartInfo start = tool.StartInfo("snapshot", "restore", backupFile, "--data-dir", dataDirectory, "--name", "bench0", "--initial-cluster", "bench0=http://localhost:2380");
-        using Process process = (File.Exists(tool.Path) ? Process.Start(start) : null) ?? throw new IOException($"cannot start {tool.Path}");
-        string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        await process.WaitForExitAsync();
-        if (process.ExitCode != 0)
+        ProcessTextOutput run = File.Exists(tool.Path) ? await Process.RunAndCaptureTextAsync(start) : throw new IOException($"cannot start {tool.Path}");
+        if (run.ExitStatus.ExitCode is not 0 and var code)
         {
-            throw new IOException($"the restore of {system.Name} ended with code {process.ExitCode}:\n{string.Concat(output)}");
+            throw new IOException($"the restore of {system.Name} ended with code {code}:\n{run.StandardOutput}{run.StandardError}");
         }
     }
 }

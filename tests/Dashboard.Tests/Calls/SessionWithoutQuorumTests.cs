@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using AngleSharp.Dom;
-using Bunit;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,5 +1,5 @@
 using System.Net;
-using WebEtcd.Dashboard.Tests.Fakes;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos.Runs;
@@ -124,7 +124,7 @@ public sealed class LoginTests
 
     private static async Task<PageHost> StartAsync(string? cookie)
     {
-        PageHost host = await PageHost.StartAsync(time: new FixedTime(Views.Start));
+        PageHost host = await PageHost.StartAsync(time: new FakeTimeProvider(Views.Start));
         host.Callers.Names["token-1"] = "root";
         if (cookie is not null)
         {

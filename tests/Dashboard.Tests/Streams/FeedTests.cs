@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -39,7 +40,7 @@ public sealed class FeedTests : IDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public async Task A_hidden_tab_is_updated_every_ten_seconds_and_when_it_is_shown()
     {
-        var time = new SetSeconds();
+        var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
         await using ClusterFeed feed = new(_observer, time, _turns) { IsHidden = true };
         (long Second, bool IsHidden)[] steps = [(9, true), (10, true), (19, true), (19, false), (19, true)];
         List<int> updatedSteps = [];
@@ -51,7 +52,8 @@ public sealed class FeedTests : IDisposable
         {
             if (++step < steps.Length)
             {
-                (time.Seconds, feed.IsHidden) = steps[step];
+                time.SetUtcNow(DateTimeOffset.FromUnixTimeSeconds(steps[step].Second));
+                feed.IsHidden = steps[step].IsHidden;
             }
             else
             {

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Logic.Repeats;
 using WebEtcd.Shared.Services;
 
@@ -11,23 +12,14 @@ public sealed class RepeatReaderTests
     [InlineData(2500, 2)]
     public void Ten_keys_are_read_unless_that_takes_five_seconds(int msEach, int expected)
     {
-        SetTime time = new();
+        FakeTimeProvider time = new();
         int count = 0;
         foreach (BusyKey _ in new RepeatReader(null!, null!, null!, time).FirstOf(new BusyKey[20]))
         {
-            time.NowMs += msEach;
+            time.Advance(TimeSpan.FromMilliseconds(msEach));
             count++;
         }
 
         Assert.Equal(expected, count);
-    }
-
-    private sealed class SetTime : TimeProvider
-    {
-        public long NowMs { get; set; }
-
-        public override long TimestampFrequency => 1000;
-
-        public override long GetTimestamp() => NowMs;
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Cli;
 using WebEtcd.Node.Backups;
 using WebEtcd.Node.Backups.Chains;
@@ -75,20 +76,20 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public async Task Two_clusters_with_one_name_and_schedule_keep_each_others_backups_and_report_it()
     {
-        var time = new FrozenTime();
+        var time = new FakeTimeProvider(new DateTimeOffset(2030, 1, 31, 3, 0, 0, TimeSpan.Zero));
         await using AuthNode production = await StartScheduledAsync("production", time);
         await using AuthNode copy = await StartScheduledAsync("copy", time);
         BackupJobs[] clusters = [production.Get<BackupJobs>(), copy.Get<BackupJobs>()];
         for (int round = 0; round < 3; round++)
         {
-            time.Now += TimeSpan.FromHours(2);
+            time.Advance(TimeSpan.FromHours(2));
             await Task.WhenAll(clusters.Select(jobs => Task.Run(() => jobs.Full.StepAsync(Cancellation), Cancellation)));
             Assert.All(clusters, jobs => Assert.Null(jobs.State!.Problem));
             Assert.Equal(2, Newest().Intersect(FullBackups).Count());
         }
 
         // A cluster that sees the other's short claim of its new name keeps its old backup in doubt. The next pruning deletes that one.
-        time.Now += TimeSpan.FromHours(2);
+        time.Advance(TimeSpan.FromHours(2));
         foreach (BackupJobs jobs in clusters)
         {
             await jobs.Full.StepAsync(Cancellation);
@@ -370,13 +371,5 @@ public sealed class KeptBackupTests(S3Environment bucket) : IDisposable
         await RunAsync(0, ["restore", .. arguments, "--bump-revision=0", "--data-dir", PathOf("target")]);
         await using AuthNode node = await AuthNode.StartAsync(PathOf("target"), []);
         return Describe(node.Runtime.State.Machine);
-    }
-
-    /// <summary>The system's clocks, of which the wall clock stands still.</summary>
-    private sealed class FrozenTime : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = new(2030, 1, 31, 3, 0, 0, TimeSpan.Zero);
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }

@@ -156,8 +156,7 @@ public sealed class NewestCopyTests : IDisposable
     private static async Task TakeStepAsync(string screen, string words, int exitCode = 0)
     {
         string command = screen.Split('\n').Single(line => line.Contains(words, StringComparison.Ordinal)).Split(": ", 2)[1];
-        using Process shell = Process.Start(new ProcessStartInfo("sh", ["-c", command]) { RedirectStandardOutput = true })!;
-        await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
+        ProcessExitStatus shell = await Process.RunAsync("sh", ["-c", command], silent: true, TestContext.Current.CancellationToken);
         Assert.Equal(exitCode, shell.ExitCode);
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Node.Consensus;
 using WebEtcd.Shared.Foundation;
 using WebEtcd.Shared.Pacing;
@@ -10,7 +11,7 @@ public sealed class LeaderPresenceTests
     /// <summary>So long that only the test's clock lets it pass.</summary>
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromHours(1);
 
-    private readonly MovedClock _clock = new();
+    private readonly FakeTimeProvider _clock = new();
     private readonly ConsensusState _state;
 
     public LeaderPresenceTests() =>
@@ -22,7 +23,7 @@ public sealed class LeaderPresenceTests
     public async Task A_call_waits_for_the_end_of_a_handover()
     {
         _state.LeaderId = 1;
-        _clock.Move(10 * ElectionTimeout);
+        _clock.Advance(10 * ElectionTimeout);
         _state.LeaderId = 0;
 
         Task<bool> call = _state.Leader.WaitAsync(Cancellation).AsTask();
@@ -40,7 +41,7 @@ public sealed class LeaderPresenceTests
         {
             _state.LeaderId = 0;
             Assert.False(_state.Leader.IsLost);
-            _clock.Move(ElectionTimeout);
+            _clock.Advance(ElectionTimeout);
         }
 
         Assert.Equal((true, false), (_state.Leader.IsLost, await _state.Leader.WaitAsync(Cancellation)));
@@ -51,12 +52,12 @@ public sealed class LeaderPresenceTests
     [Fact]
     public void A_long_start_does_not_count()
     {
-        _clock.Move(10 * ElectionTimeout);
+        _clock.Advance(10 * ElectionTimeout);
 
         _state.Leader.CountFromNow();
 
         Assert.False(_state.Leader.IsLost);
-        _clock.Move(3 * ElectionTimeout);
+        _clock.Advance(3 * ElectionTimeout);
         Assert.True(_state.Leader.IsLost);
     }
 
@@ -69,16 +70,5 @@ public sealed class LeaderPresenceTests
         Task<bool> wait = _state.Leader.WaitAsync(call.Token).AsTask();
         await call.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => wait.Soon());
-    }
-
-    private sealed class MovedClock : TimeProvider
-    {
-        private long _ticks;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Interlocked.Read(ref _ticks);
-
-        public void Move(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
     }
 }

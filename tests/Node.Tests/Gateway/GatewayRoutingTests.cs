@@ -37,31 +37,33 @@ public sealed class GatewayRoutingTests
     }
 
     [Theory]
-    [InlineData("/v3/kv/put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}")]
-    [InlineData("/v3/kv/deleterange", Key)]
-    [InlineData("/v3/kv/txn", "{}")]
-    [InlineData("/v3/kv/compaction", "{\"revision\":1}")]
-    [InlineData("/v3beta/kv/range", Key)]
-    [InlineData("/v3/lease/grant", "{\"TTL\":5}")]
-    [InlineData("/v3/lease/revoke", "{}")]
-    [InlineData("/v3/kv/lease/revoke", "{}")]
-    [InlineData("/v3/lease/timetolive", "{}")]
-    [InlineData("/v3/kv/lease/timetolive", "{}")]
-    [InlineData("/v3/lease/leases", "{}")]
-    [InlineData("/v3/kv/lease/leases", "{}")]
-    [InlineData("/v3/cluster/member/list", "{}")]
-    [InlineData("/v3/cluster/member/add", "{\"peerURLs\":[\"http://h:1\"]}")]
-    [InlineData("/v3/cluster/member/update", "{}")]
-    [InlineData("/v3/maintenance/status", "{}")]
-    [InlineData("/v3/maintenance/alarm", "{\"action\":\"GET\"}")]
-    [InlineData("/v3/maintenance/defragment", "{}")]
-    [InlineData("/v3/maintenance/hash", "{}")]
-    [InlineData("/v3/maintenance/hashkv", "{}")]
-    [InlineData("/v3/maintenance/downgrade", "{}")]
-    public async Task Every_path_reaches_its_service(string path, string body)
+    [InlineData("/v3/kv/put", "Put", "{\"key\":\"YQ==\",\"value\":\"Yg==\"}")]
+    [InlineData("/v3/kv/deleterange", "DeleteRange", Key)]
+    [InlineData("/v3/kv/txn", "Txn", "{}")]
+    [InlineData("/v3/kv/compaction", "Compact", "{\"revision\":1}")]
+    [InlineData("/v3beta/kv/range", "Range", Key)]
+    [InlineData("/v3/lease/grant", "Grant", "{\"TTL\":5}")]
+    [InlineData("/v3/lease/revoke", "Revoke", "{}")]
+    [InlineData("/v3/kv/lease/revoke", "Revoke", "{}")]
+    [InlineData("/v3/lease/timetolive", "TimeToLive", "{}")]
+    [InlineData("/v3/kv/lease/timetolive", "TimeToLive", "{}")]
+    [InlineData("/v3/lease/leases", "Leases", "{}")]
+    [InlineData("/v3/kv/lease/leases", "Leases", "{}")]
+    [InlineData("/v3/cluster/member/list", "MemberList", "{}")]
+    [InlineData("/v3/cluster/member/add", "MemberAdd", "{\"peerURLs\":[\"http://h:1\"]}")]
+    [InlineData("/v3/cluster/member/update", "MemberUpdate", "{}")]
+    [InlineData("/v3/maintenance/status", "Status", "{}")]
+    [InlineData("/v3/maintenance/alarm", "Alarm", "{\"action\":\"GET\"}")]
+    [InlineData("/v3/maintenance/defragment", "Defragment", "{}")]
+    [InlineData("/v3/maintenance/hash", "Hash", "{}")]
+    [InlineData("/v3/maintenance/hashkv", "HashKv", "{}")]
+    [InlineData("/v3/maintenance/downgrade", "Downgrade", "{}")]
+    public async Task Every_path_reaches_its_service(string path, string method, string body)
     {
-        await using GatewayServer server = await GatewayServer.StartAsync();
+        List<string> calls = [];
+        await using GatewayServer server = await GatewayServer.StartAsync(calls: calls);
         HttpResponseMessage answer = await server.PostAsync(path, body);
+        Assert.Equal([method + "Async"], calls);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
         Assert.Equal(JsonValueKind.Object, JsonElement.Parse(await answer.Content.ReadAsStringAsync()).ValueKind);
     }

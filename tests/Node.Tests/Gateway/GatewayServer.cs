@@ -52,8 +52,12 @@ internal sealed class GatewayServer : IAsyncDisposable
         bool shortWay = true,
         HttpProtocols protocols = HttpProtocols.Http1,
         X509Certificate2? certificate = null,
-        ClientMemory? memory = null)
+        ClientMemory? memory = null,
+        List<string>? calls = null)
     {
+        T Logged<T>(T service)
+            where T : class => calls is null ? service : CallLog.Around(service, calls);
+
         FakeKeyValueService kv = new();
         FakeWatchService watch = new();
         FakeMaintenanceService maintenance = new();
@@ -68,8 +72,8 @@ internal sealed class GatewayServer : IAsyncDisposable
             }
         }));
         builder.Services
-            .AddSingleton<IKeyValueService>(kv).AddSingleton<IWatchService>(watch).AddSingleton<IMaintenanceService>(maintenance)
-            .AddSingleton<ILeaseService, FakeLeaseService>().AddSingleton<IClusterService, FakeClusterService>()
+            .AddSingleton(Logged<IKeyValueService>(kv)).AddSingleton<IWatchService>(watch).AddSingleton(Logged<IMaintenanceService>(maintenance))
+            .AddSingleton(Logged<ILeaseService>(new FakeLeaseService())).AddSingleton(Logged<IClusterService>(new FakeClusterService()))
             .AddSingleton<INodeHealth, FakeHealth>()
             .AddSingleton<IRangeSource, Testing.CompactedRanges>()
             .AddGateway(configure);

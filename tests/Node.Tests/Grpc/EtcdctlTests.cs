@@ -67,10 +67,9 @@ public sealed class EtcdctlTests
     private static async Task<(int Exit, string Output, string Error)> RunAsync(string program, ClientPortServer server, params string[] arguments)
     {
         using Process process = Start(program, server, arguments);
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> error = process.StandardError.ReadToEndAsync();
+        (string output, string error) = await process.ReadAllTextAsync().Soon();
         await process.WaitForExitAsync().Soon();
-        return (process.ExitCode, await output, await error);
+        return (process.ExitCode, output, error);
     }
 
     private static Process Start(string program, ClientPortServer server, params string[] arguments)

@@ -16,7 +16,7 @@ public sealed partial class FlagDocumentTests
         # Flags
 
         Every flag is also an environment variable (`--data-dir` is `ETCD_DATA_DIR`) and a key of the YAML file of `--config-file`, where the TLS flags may appear in etcd's
-        sections `client-transport-security` and `peer-transport-security`. As in etcd, flags and variables are ignored when there is such a file. This page is generated from
+        sections `client-transport-security` and `peer-transport-security`. Beside such a file, flags and variables have no effect, and a safety setting among them prevents the start. This page is generated from
         the code (`WEBETCD_WRITE_DOCS=1`), and a test compares the two.
 
         """;
@@ -39,8 +39,8 @@ public sealed partial class FlagDocumentTests
     [Fact]
     public async Task Every_flag_of_the_real_etcd_is_known()
     {
-        using Process etcd = Process.Start(new ProcessStartInfo(RealEtcd.Require("etcd"), "--help") { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        string help = await etcd.StandardOutput.ReadToEndAsync() + await etcd.StandardError.ReadToEndAsync();
+        ProcessTextOutput etcd = await Process.RunAndCaptureTextAsync(RealEtcd.Require("etcd"), ["--help"]);
+        string help = etcd.StandardOutput + etcd.StandardError;
         string[] names = [.. FlagName().Matches(help).Select(match => match.Groups[1].Value).Distinct()];
         Assert.True(names.Length > 100, help);
         HashSet<string> known = [.. ServerFlags.Flags.SelectMany(flag => flag.Names), .. FixedFlags.Flags.Select(flag => flag.Name), "config-file", "version", "help"];

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Node.Options;
 using WebEtcd.Node.Tls;
 using WebEtcd.Peers;
@@ -198,16 +199,16 @@ public sealed class SecretPortTests : IDisposable
     [Fact]
     public void A_certificate_is_renewed_after_half_its_life_and_after_a_jump_of_the_clock()
     {
-        var clock = new SetClock { Now = s_now };
+        var clock = new FakeTimeProvider(s_now);
         var file = new SecretFile(Write(_secret.ToPem()), new CapturedLogs());
         var issued = new IssuedCertificate(file, AuthorityKind.Clients, ["n1"], TimeSpan.FromHours(48), clock);
         X509Certificate2 last = issued.Current.TargetCertificate;
         foreach ((int hours, bool isRenewed) in new[] { (23, false), (1, true), (23, false), (5000, true), (-4000, true), (1, false) })
         {
-            clock.Now += TimeSpan.FromHours(hours);
+            clock.Advance(TimeSpan.FromHours(hours));
             X509Certificate2 current = issued.Current.TargetCertificate;
             Assert.Equal(isRenewed, current.SerialNumber != last.SerialNumber);
-            Assert.InRange(clock.Now, new DateTimeOffset(current.NotBefore).AddHours(23), new DateTimeOffset(current.NotAfter).AddHours(-23));
+            Assert.InRange(clock.GetUtcNow(), new DateTimeOffset(current.NotBefore).AddHours(23), new DateTimeOffset(current.NotAfter).AddHours(-23));
             last = current;
         }
     }
@@ -393,12 +394,5 @@ public sealed class SecretPortTests : IDisposable
             await Outgoing.WriteAsync("x"u8.ToArray());
             return await Incoming.ReadAsync(new byte[1]).AsTask().Soon() == 1;
         }
-    }
-
-    private sealed class SetClock : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; }
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }

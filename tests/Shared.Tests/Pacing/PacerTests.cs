@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Shared.Pacing;
 using WebEtcd.Testing;
 
@@ -5,7 +6,7 @@ namespace WebEtcd.Shared.Tests.Pacing;
 
 public sealed class PacerTests
 {
-    private readonly Clock _time = new();
+    private readonly FakeTimeProvider _time = new();
     private readonly Syncs _syncs = new();
 
     [Fact]
@@ -26,7 +27,7 @@ public sealed class PacerTests
         pressure.RecordWrite(TimeSpan.FromMilliseconds(1));
         pressure.RecordWrite(TimeSpan.FromMilliseconds(100));
         Assert.Equal([2, 4, 8], Enumerable.Range(0, 3).Select(_ => PauseAfter(pacer, syncMs: 1)));
-        _time.Now += TimeSpan.FromSeconds(1);
+        _time.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal([4, 2, 0], Enumerable.Range(0, 3).Select(_ => PauseAfter(pacer, syncMs: 1)));
     }
 
@@ -39,10 +40,10 @@ public sealed class PacerTests
     {
         WritePressure pressure = PressureOn(processors);
         var pacer = new Pacer(pressure, pressure.Options.Scan);
-        _time.Now += TimeSpan.FromMilliseconds(1);
+        _time.Advance(TimeSpan.FromMilliseconds(1));
         Assert.Null(pacer.NextPause());
 
-        _time.Now += TimeSpan.FromMilliseconds(2);
+        _time.Advance(TimeSpan.FromMilliseconds(2));
         Assert.Equal(pauseMs, PauseAfter(pacer, syncMs: 1));
         Assert.Equal(TimeSpan.Zero, pacer.NextPause());
     }
@@ -52,9 +53,9 @@ public sealed class PacerTests
     {
         WritePressure pressure = PressureOn(processors: 2);
         var pacer = new Pacer(pressure, pressure.Options.Search with { MaxPause = TimeSpan.MaxValue });
-        _time.Now += TimeSpan.FromMilliseconds(100);
+        _time.Advance(TimeSpan.FromMilliseconds(100));
         Assert.Equal(0, PauseAfter(pacer, syncMs: 1));
-        _time.Now += TimeSpan.FromMilliseconds(100);
+        _time.Advance(TimeSpan.FromMilliseconds(100));
         Assert.Equal(9 * 200, PauseAfter(pacer, syncMs: 1));
     }
 
@@ -82,15 +83,6 @@ public sealed class PacerTests
         _syncs.Count++;
         _syncs.Last = TimeSpan.FromMilliseconds(syncMs);
         return pacer.NextPause()!.Value.TotalMilliseconds;
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 
     private sealed class Syncs : ISyncHistory

@@ -12,8 +12,7 @@ internal sealed record CommandRun(int ExitCode, string Output, string Errors)
     public static async Task<CommandRun> OfAsync(string file, IEnumerable<string> arguments, string? input = null, TimeSpan? deadline = null)
     {
         using Process process = Start(file, arguments);
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> errors = process.StandardError.ReadToEndAsync();
+        Task<(string, string)> printed = process.ReadAllTextAsync();
         await WriteInputAsync(process, input ?? "");
         using var patience = new CancellationTokenSource(deadline ?? DefaultDeadline);
         try
@@ -23,9 +22,10 @@ internal sealed record CommandRun(int ExitCode, string Output, string Errors)
         catch (OperationCanceledException)
         {
             process.Kill();
-            Assert.Fail($"{file} {string.Join(' ', arguments)} did not end within {(deadline ?? DefaultDeadline).TotalSeconds} s: {await output}{await errors}");
+            Assert.Fail($"{file} {string.Join(' ', arguments)} did not end within {(deadline ?? DefaultDeadline).TotalSeconds} s: {await printed}");
         }
-        return new CommandRun(process.ExitCode, await output, await errors);
+        (string output, string errors) = await printed;
+        return new CommandRun(process.ExitCode, output, errors);
     }
 
     /// <summary>Runs a program until it has printed a number of lines, and kills it.</summary>

@@ -14,6 +14,8 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     /// <summary>When set, all calls throw it.</summary>
     public EtcdError? Failure { get; set; }
 
+    public int FailedLists { get; private set; }
+
     /// <summary>Earlier revisions have no time and no author.</summary>
     public long FirstWithOrigin { get; set; }
 
@@ -42,6 +44,7 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
     {
         if (Failure is not null)
         {
+            FailedLists++;
             throw new EtcdException(Failure);
         }
 

@@ -2,10 +2,10 @@ using Bunit;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Leases;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Protos;
@@ -143,9 +143,13 @@ public sealed class LeasesTests : IAsyncDisposable
     public void A_lease_is_granted_with_or_without_an_id()
     {
         IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?new=1");
-        page.Find("input[name=ttl]").Change("soon");
-        page.Find("form").Submit();
-        Assert.Contains("whole number of seconds", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        foreach (string refused in new[] { "soon", "0" })
+        {
+            page.Find("input[name=ttl]").Change(refused);
+            page.Find("form").Submit();
+            Assert.Contains("whole number of seconds", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        }
+
         page.Find("input[name=ttl]").Change("9999999999");
         page.Find("form").Submit();
         page.WaitForAssertion(() => Assert.Contains("This time to live is too long", page.Find("[role=alert]").TextContent, StringComparison.Ordinal), DashboardContext.Patience);
@@ -280,7 +284,7 @@ public sealed class LeasesTests : IAsyncDisposable
         int selections = 0;
         _context.Leases.SecondsLeft[1] = 60;
         _context.Leases.BeforeList = () => Task.FromResult(selections++);
-        LeaseList list = new(_context.Leases, new FixedTime(Views.Start));
+        LeaseList list = new(_context.Leases, new FakeTimeProvider(Views.Start));
         LeasesAddress address = new(null, null, false);
         await list.LoadAsync(address, CallContext.None);
         _context.Leases.SecondsLeft[1] = 50;

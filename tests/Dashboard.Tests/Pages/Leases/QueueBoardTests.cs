@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Leases;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -9,7 +10,7 @@ public sealed class QueueBoardTests
 {
     private readonly FakeStore _store = new();
     private readonly FakeLeaseService _leases = new();
-    private readonly SteppedTime _time = new();
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch);
 
     [Fact]
     public async Task The_board_is_due_after_a_change_and_every_two_seconds()
@@ -19,7 +20,7 @@ public sealed class QueueBoardTests
         await board.LoadAsync(QueuesAddress.Start, 1, CallContext.None);
         Assert.False(board.IsDue(1));
         Assert.True(board.IsDue(2));
-        _time.Now += TimeSpan.FromSeconds(2);
+        _time.Advance(TimeSpan.FromSeconds(2));
         Assert.True(board.IsDue(1));
     }
 
@@ -33,7 +34,7 @@ public sealed class QueueBoardTests
         Enter("a", 2, 50);
         await board.LoadAsync(QueuesAddress.Start, 2, CallContext.None);
         Assert.Equal((30, 50), (board.TimeOf(1)!.SecondsLeft, board.TimeOf(2)!.SecondsLeft));
-        _time.Now += TimeSpan.FromSeconds(2);
+        _time.Advance(TimeSpan.FromSeconds(2));
         await board.LoadAsync(QueuesAddress.Start, 2, CallContext.None);
         Assert.Equal(60, board.TimeOf(1)!.SecondsLeft);
         _store.Delete("a/1");
@@ -76,12 +77,5 @@ public sealed class QueueBoardTests
     {
         _leases.SecondsLeft[lease] = seconds;
         _store.Put($"{name}/{lease:x}", "", lease);
-    }
-
-    private sealed class SteppedTime : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch;
-
-        public override DateTimeOffset GetUtcNow() => Now;
     }
 }

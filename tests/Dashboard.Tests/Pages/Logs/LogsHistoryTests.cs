@@ -1,9 +1,9 @@
 using System.Net;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Logs;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 using WebEtcd.Shared.Services;
@@ -14,7 +14,7 @@ public sealed class LogsHistoryTests : IAsyncDisposable
 {
     private readonly DashboardContext _context = new();
 
-    public LogsHistoryTests() => _context.Services.AddSingleton<TimeProvider>(new FixedTime(Views.Start.AddDays(1)));
+    public LogsHistoryTests() => _context.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(Views.Start.AddDays(1)));
 
     [Fact]
     public void Restarts_and_dates_are_marked_between_the_lines()

@@ -2,10 +2,10 @@ using System.Net;
 using System.Text;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Streams;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 
@@ -16,7 +16,7 @@ public sealed class MetricsHistoryTests : IAsyncDisposable
 {
     private readonly DashboardContext _context = new(members: 3);
 
-    public MetricsHistoryTests() => _context.Services.AddSingleton<TimeProvider>(new FixedTime(Views.Start));
+    public MetricsHistoryTests() => _context.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(Views.Start));
 
     [Fact]
     public void A_day_comes_from_the_disk_with_its_peak()

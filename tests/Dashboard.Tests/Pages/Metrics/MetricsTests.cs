@@ -1,10 +1,10 @@
 using System.Text.Json;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Streams;
-using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 
 namespace WebEtcd.Dashboard.Tests.Pages.Metrics;
@@ -13,7 +13,7 @@ public sealed class MetricsTests : IAsyncDisposable
 {
     private readonly DashboardContext _context = new(members: 3);
 
-    public MetricsTests() => _context.Services.AddSingleton<TimeProvider>(new FixedTime(Views.Start));
+    public MetricsTests() => _context.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(Views.Start));
 
     [Fact]
     public void Every_metric_is_drawn_for_each_member_and_can_be_read()

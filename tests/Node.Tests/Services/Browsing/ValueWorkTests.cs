@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Logic.Values;
 using WebEtcd.Logic.Work;
 using WebEtcd.Node.Memory;
@@ -140,12 +141,12 @@ public sealed class ValueWorkTests
     public void A_failure_is_logged_once_a_minute_and_without_its_message()
     {
         using CapturedLogs logs = new();
-        MovedTime time = new();
+        FakeTimeProvider time = new(DateTimeOffset.UnixEpoch);
         ValueFailureLog log = new(logs, time);
         FormatException error = Assert.Throws<FormatException>(() => Guid.Parse("{hunter2"));
         foreach (int second in (int[])[0, 59, 60])
         {
-            time.Seconds = second;
+            time.SetUtcNow(DateTimeOffset.FromUnixTimeSeconds(second));
             log.Report(new InvalidDataException("hunter2", error));
             log.Report(error);
         }
@@ -153,7 +154,7 @@ public sealed class ValueWorkTests
         Assert.Equal(2, logs.Lines.Count);
         Assert.All(logs.Lines, line => Assert.Contains("System.IO.InvalidDataException", line.Text));
         Assert.All(logs.Lines, line => Assert.DoesNotContain("hunter2", line.Text));
-        time.Seconds = 120;
+        time.SetUtcNow(DateTimeOffset.FromUnixTimeSeconds(120));
         log.Report(error);
         Assert.Contains("Guid.Parse", logs.Lines.Last().Text);
     }
@@ -176,14 +177,5 @@ public sealed class ValueWorkTests
             PutRequest put = new() { Key = AuthNode.Bytes($"k{i}"), Value = AuthNode.Bytes(new string('x', valueBytes)) };
             await node.Keys.PutAsync(put, CallContext.None);
         }
-    }
-
-    private sealed class MovedTime : TimeProvider
-    {
-        public long Seconds { get; set; }
-
-        public override long TimestampFrequency => 1;
-
-        public override long GetTimestamp() => Seconds;
     }
 }

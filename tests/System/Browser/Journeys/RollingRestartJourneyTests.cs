@@ -28,7 +28,7 @@ public sealed class RollingRestartJourneyTests(ChromiumFixture chromium) : Clust
         Window[] tabs = [window, second];
         await Task.WhenAll(tabs.Zip(Pages, (tab, path) => tab.GoAsync(path)));
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cluster.Ended);
-        Task load = Task.WhenAll(cluster.Members.Select(member => WriteAsync(member, end.Token)));
+        var load = Task.WhenAll(cluster.Members.Select(member => WriteAsync(member, end.Token)));
         try
         {
             for (int round = 0; round < rounds; round++)

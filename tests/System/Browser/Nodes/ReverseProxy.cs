@@ -153,10 +153,10 @@ internal sealed class ReverseProxy : IAsyncDisposable
         {
             await File.WriteAllTextAsync(_directory[file], configuration);
             _process = Process.Start(start)!;
-            Task<string[]> output = Task.WhenAll(_process.StandardOutput.ReadToEndAsync(), _process.StandardError.ReadToEndAsync());
+            Task<(string, string)> output = _process.ReadAllTextAsync();
             await Eventually.TrueAsync($"the port of {program}", async () =>
             {
-                Assert.False(_process.HasExited, _process.HasExited ? string.Concat(await output) : "");
+                Assert.False(_process.HasExited, _process.HasExited ? $"{await output}" : "");
                 return await IsOpenAsync(Addresses[^1]) && (isReady is null || await isReady());
             });
             return this;
