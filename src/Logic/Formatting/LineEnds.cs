@@ -12,10 +12,35 @@ internal static class LineEnds
     /// most frequent one.
     /// </summary>
     /// <param name="edited">The new text, with LF line ends.</param>
-    public static string Restore(string original, string edited) => Restore(original, edited, isMarked: false);
+    /// <param name="keepsAll">False if a line had to get another end.</param>
+    public static string Restore(string original, string edited, out bool keepsAll)
+    {
+        var old = TextLines.Of(ToLineFeeds(original));
+        var lines = TextLines.Of(edited);
+        string[] oldEnds = EndsOf(original, old.Count);
+        int[] sources = Interpretation.Run(() => SourcesOf(lines, old), _ => []);
+        string usualEnd = UsualOf(original);
+        StringBuilder text = new(edited.Length);
+        string lastEnd = "";
+        keepsAll = true;
+        for (int i = 0; i < lines.Count - 1; i++)
+        {
+            string? ownEnd = i < sources.Length && sources[i] >= 0 ? oldEnds[sources[i]] : null;
+            string end = string.IsNullOrEmpty(ownEnd) ? usualEnd : ownEnd;
 
-    /// <summary>Returns the edited text, with a sign after each unchanged line that cannot keep its end.</summary>
-    public static string MarkChanged(string original, string edited) => Restore(original, edited, isMarked: true);
+            // A CR and the LF of an empty line would become one line end.
+            bool wouldJoin = lastEnd == "\r" && lines[i].Length == 0 && end == "\n";
+            lastEnd = wouldJoin ? "\r\n" : end;
+            keepsAll &= !wouldJoin;
+            text.Append(lines[i]).Append(lastEnd);
+        }
+
+        return text.Append(lines[^1]).ToString();
+    }
+
+    /// <summary>Returns the text with LF line ends, and with signs for the ends that were others.</summary>
+    public static string WithSigns(string text) =>
+        text.Replace("\r\n", "␍␊\n", StringComparison.Ordinal).Replace("\r", "␍\n", StringComparison.Ordinal);
 
     /// <summary>LF for a text of one line.</summary>
     public static string UsualOf(ReadOnlySpan<char> text)
@@ -26,29 +51,6 @@ internal static class LineEnds
     }
 
     public static string ToLineFeeds(string text) => text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n');
-
-    private static string Restore(string original, string edited, bool isMarked)
-    {
-        var old = TextLines.Of(ToLineFeeds(original));
-        var lines = TextLines.Of(edited);
-        string[] oldEnds = EndsOf(original, old.Count);
-        int[] sources = Interpretation.Run(() => SourcesOf(lines, old), _ => []);
-        string usualEnd = UsualOf(original);
-        StringBuilder text = new(edited.Length);
-        string lastEnd = "";
-        for (int i = 0; i < lines.Count - 1; i++)
-        {
-            string? ownEnd = i < sources.Length && sources[i] >= 0 ? oldEnds[sources[i]] : null;
-            string end = string.IsNullOrEmpty(ownEnd) ? usualEnd : ownEnd;
-
-            // A CR and the LF of an empty line would become one line end.
-            bool wouldJoin = lastEnd == "\r" && lines[i].Length == 0 && end == "\n";
-            lastEnd = wouldJoin ? "\r\n" : end;
-            text.Append(lines[i]).Append(!isMarked ? lastEnd : wouldJoin ? "␍\n" : "\n");
-        }
-
-        return text.Append(lines[^1]).ToString();
-    }
 
     /// <summary>Returns for each new line the old line whose end it takes, or -1.</summary>
     private static int[] SourcesOf(TextLines lines, TextLines old)

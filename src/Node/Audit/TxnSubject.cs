@@ -1,6 +1,5 @@
 using Google.Protobuf;
 using WebEtcd.Shared.Protos;
-using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.Node.Audit;
 

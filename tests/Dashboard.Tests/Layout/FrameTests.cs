@@ -1,11 +1,11 @@
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
 using WebEtcd.Dashboard.Pages.Changes;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Streams;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 
@@ -72,11 +72,11 @@ public sealed class FrameTests
     public async Task Data_without_a_leader_has_its_age()
     {
         await using DashboardContext context = new(members: 3);
-        FakeTimeProvider time = new();
+        SetSeconds time = new();
         using ClusterHistory history = new(context.Observer, time);
         context.Services.AddSingleton(history);
         history.Sample();
-        time.Advance(TimeSpan.FromSeconds(180));
+        time.Seconds = 180;
         context.Observer.Publish(context.Observer.Current.With(2, member => member with { Reachable = false }).With(3, member => member with { Reachable = false }));
         history.Sample();
         IRenderedComponent<SafetyNote> note = context.Render<SafetyNote>();

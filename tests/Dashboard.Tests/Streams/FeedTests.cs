@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Streams;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -40,7 +39,7 @@ public sealed class FeedTests : IDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public async Task A_hidden_tab_is_updated_every_ten_seconds_and_when_it_is_shown()
     {
-        var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch);
+        var time = new SetSeconds();
         await using ClusterFeed feed = new(_observer, time, _turns) { IsHidden = true };
         (long Second, bool IsHidden)[] steps = [(9, true), (10, true), (19, true), (19, false), (19, true)];
         List<int> updatedSteps = [];
@@ -52,8 +51,7 @@ public sealed class FeedTests : IDisposable
         {
             if (++step < steps.Length)
             {
-                time.SetUtcNow(DateTimeOffset.FromUnixTimeSeconds(steps[step].Second));
-                feed.IsHidden = steps[step].IsHidden;
+                (time.Seconds, feed.IsHidden) = steps[step];
             }
             else
             {

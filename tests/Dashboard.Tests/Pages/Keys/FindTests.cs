@@ -1,9 +1,9 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Keys;
+using WebEtcd.Dashboard.Tests.Fakes;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Errors;
 
@@ -117,7 +117,7 @@ public sealed class FindTests : IAsyncDisposable
     [Fact]
     public void Search_results_follow_changes_of_the_store()
     {
-        _context.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(Views.Start));
+        _context.Services.AddSingleton<TimeProvider>(new InstantQueries());
         _context.Store.Put("/config/limit", "five apples");
         IRenderedComponent<KeysPage> page = Open("/ui/keys?find=apples");
         _context.Store.Put("/config/limit", "six apples");

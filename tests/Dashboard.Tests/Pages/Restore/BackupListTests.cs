@@ -1,5 +1,6 @@
 using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Pages.Keys;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -37,9 +38,9 @@ public sealed class BackupListTests : IAsyncDisposable
     [Trait(Gate.Trait, Gate.Only)]
     public async Task A_file_can_be_chosen_only_in_a_live_page()
     {
-        await using PageHost host = await PageHost.StartAsync();
-        string page = await host.Client.GetStringAsync(new Uri("/ui/diff?prefix=app/&with=file", UriKind.Relative));
-        Assert.Matches("<input[^>]*bulk-file[^>]* disabled", page);
+        await using DashboardContext first = new();
+        first.Services.AddCascadingValue<HttpContext>(_ => new DefaultHttpContext());
+        Assert.True(first.Open<KeysPage>("/ui/diff?prefix=app/&with=file").Find("input[type=file]").HasAttribute("disabled"));
         Assert.False(_page.Find("input[type=file]").HasAttribute("disabled"));
     }
 

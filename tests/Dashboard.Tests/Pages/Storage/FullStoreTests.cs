@@ -1,7 +1,6 @@
 using AngleSharp.Dom;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Pages.Storage;
 using WebEtcd.Dashboard.Tests.Fakes;
@@ -41,7 +40,7 @@ public sealed class FullStoreTests
     public async Task An_alarm_that_is_seen_after_its_end_replaces_the_success()
     {
         await using DashboardContext context = new(members: 3);
-        context.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(Views.Start));
+        context.Services.AddSingleton<TimeProvider>(new SteppingTime());
         context.Observer.Rewrite(view => view with { Alarms = [new AlarmView(1, "NOSPACE")] });
         ClusterView alarmed = context.Observer.Current;
         IRenderedComponent<StoragePage> page = context.Open<StoragePage>("/ui/storage");

@@ -82,8 +82,12 @@ public sealed class ValueDraft
     public (string Before, string After) ComparedWith(ReadOnlyMemory<byte>? version = null)
     {
         ReadOnlyMemory<byte> value = version ?? _replaced;
-        string before = Format.IsCompact && !WillBeCompact ? LineEnds.ToLineFeeds(TextOf(value)) : version is null ? BaseText : Show(value);
-        return (before, Format.IsMixed ? LineEnds.MarkChanged(TextOf(_replaced), Text) : Text);
+        if (Format.IsMixed && LineEnds.Restore(TextOf(_replaced), Text, out bool keepsAll) is var saved && !keepsAll)
+        {
+            return (LineEnds.WithSigns(TextOf(value)), LineEnds.WithSigns(saved));
+        }
+
+        return (Format.IsCompact && !WillBeCompact ? LineEnds.ToLineFeeds(TextOf(value)) : version is null ? BaseText : Show(value), Text);
     }
 
     /// <summary>The bytes to save; null when the text is invalid hex.</summary>
@@ -95,7 +99,7 @@ public sealed class ValueDraft
         }
 
         string text = WillBeCompact ? JsonLayout.Compact(Text, Format.IsSpaced)
-            : Format.IsMixed && !_replaced.IsEmpty ? LineEnds.Restore(TextOf(_replaced), Text)
+            : Format.IsMixed && !_replaced.IsEmpty ? LineEnds.Restore(TextOf(_replaced), Text, out _)
             : Text.Replace("\n", Format.LineEnd, StringComparison.Ordinal);
         byte[] value = Encoding.UTF8.GetBytes(text);
         return Format.HasOrderMark ? TextMarks.Mark(value) : value;

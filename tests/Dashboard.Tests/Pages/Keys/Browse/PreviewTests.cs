@@ -1,7 +1,6 @@
 using System.Text;
 using Bunit;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Time.Testing;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Keys;
@@ -19,7 +18,7 @@ public sealed class PreviewTests
     public async Task The_table_shows_values_and_who_changed_them()
     {
         await using DashboardContext context = new();
-        context.Services.AddSingleton<TimeProvider>(new FakeTimeProvider(Views.Start));
+        context.Services.AddSingleton<TimeProvider>(new InstantQueries());
         context.Store.Put("a", "first\n  second");
         context.Store.Put("b", "2");
         IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/keys");

@@ -75,7 +75,7 @@ public sealed class ValueDraftTests
             Assert.Equal(draft.Text, LineEnds.ToLineFeeds(saved));
             (string before, string after) = draft.ComparedWith();
             (string[] oldLines, string[] newLines) = (LinesOf(stored), LinesOf(saved));
-            int[] matches = LineMatches.Of(TextLines.Of(before), TextLines.Of(after), out _);
+            int[] matches = Interpretation.Run(() => LineMatches.Of(TextLines.Of(before), TextLines.Of(after), out _), _ => null!);
             foreach ((int old, int now) in matches.Index().Where(match => match.Item >= 0))
             {
                 Assert.Equal((stored, saved, oldLines[old]), (stored, saved, newLines[now]));
