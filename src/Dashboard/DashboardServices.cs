@@ -10,6 +10,7 @@ using WebEtcd.Dashboard.Assets;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
@@ -91,6 +92,7 @@ public static class DashboardServices
         services.AddScoped<PageFindings>();
         services.AddScoped<PlaygroundFeed>();
         services.AddScoped<RecentPlaces>();
+        services.AddScoped<OwnAddress>();
         services.AddScoped<SavedViews>();
         return services;
     }

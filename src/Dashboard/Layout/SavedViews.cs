@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
+using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Logic.Values;
 
 namespace WebEtcd.Dashboard.Layout;
@@ -8,7 +9,7 @@ namespace WebEtcd.Dashboard.Layout;
 /// The views that a user saved, newest first. The browser stores them (<c>wwwroot/js/views.js</c>). Other scripts of the site can change the stored list, so only addresses of
 /// pages of this node are accepted. Not thread-safe.
 /// </summary>
-public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, IServiceProvider services)
+public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, OwnAddress own, IServiceProvider services)
 {
     public const int Most = 100;
 
@@ -16,7 +17,6 @@ public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, 
     private const int MaxAddressLength = 4096;
 
     private readonly PageEntry[] _pages = [.. PageDirectory.Of(services)];
-    private string? _ownAddress;
 
     public event Action? Changed;
 
@@ -27,18 +27,7 @@ public sealed class SavedViews(IJSRuntime script, NavigationManager navigation, 
     public IReadOnlyList<SavedView> All { get; private set; } = [];
 
     /// <summary>The current address in its saved form.</summary>
-    public string Here => _ownAddress ?? navigation.ToBaseRelativePath(navigation.Uri).Split('#')[0];
-
-    /// <summary>For a page that shows more than the browser's address says.</summary>
-    /// <param name="address">What a view must open; empty if no address can; null when the page is left.</param>
-    public void SetHere(string? address)
-    {
-        if (address != _ownAddress)
-        {
-            _ownAddress = address;
-            Changed?.Invoke();
-        }
-    }
+    public string Here => own.Address ?? navigation.ToBaseRelativePath(navigation.Uri).Split('#')[0];
 
     /// <summary>Returns the saved view with an address; null if no saved view has this address.</summary>
     public SavedView? Find(string address) => All.FirstOrDefault(view => view.Address == address);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Navigation;
@@ -56,7 +57,7 @@ internal static class PageGuard
             headers["Cross-Origin-Opener-Policy"] = "same-origin";
             headers["Permissions-Policy"] = "camera=(), geolocation=(), microphone=()";
             headers.CacheControl = "no-store";
-            headers[ProcessHeader] = MoveRule.ProcessOf(view.FindServing());
+            headers[ProcessHeader] = ProcessOf(view.FindServing());
         }
 
         bool isPage = isCircuit || path.StartsWithSegments(PageLinks.RootPath, StringComparison.OrdinalIgnoreCase);
@@ -92,6 +93,8 @@ internal static class PageGuard
 
         await next(context);
     }
+
+    public static string ProcessOf(MemberView? member) => (member?.ProcessId ?? 0).ToString("x", CultureInfo.InvariantCulture);
 
     /// <summary>The view whose members the page may contact. A later view may have a member that the page's policy forbids.</summary>
     public static ClusterView? ViewOf(HttpContext? context) => context?.Items[typeof(ClusterView)] as ClusterView;

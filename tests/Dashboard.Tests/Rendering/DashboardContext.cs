@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Dashboard.Calls;
 using WebEtcd.Dashboard.Controls;
 using WebEtcd.Dashboard.Layout;
+using WebEtcd.Dashboard.Navigation;
 using WebEtcd.Dashboard.Pages.Metrics;
 using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Streams;
@@ -75,6 +76,7 @@ internal sealed class DashboardContext : BunitContext
         Services.AddScoped<PageFindings>();
         Services.AddScoped<PlaygroundFeed>();
         Services.AddScoped<RecentPlaces>();
+        Services.AddScoped<OwnAddress>();
         Services.AddScoped<SavedViews>();
         DefaultWaitTimeout = Patience;
         JSInterop.Mode = JSRuntimeMode.Loose;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using WebEtcd.Logic.Diffs;
 using WebEtcd.Logic.Formatting;
 
 namespace WebEtcd.Dashboard.Pages.Keys.Detail;
@@ -82,9 +83,9 @@ public sealed class ValueDraft
     public (string Before, string After) ComparedWith(ReadOnlyMemory<byte>? version = null)
     {
         ReadOnlyMemory<byte> value = version ?? _replaced;
-        if (Format.IsMixed && LineEnds.Restore(TextOf(_replaced), Text, out bool keepsAll) is var saved && !keepsAll)
+        if (Format.IsMixed && KeptLineEnds.Restore(TextOf(_replaced), Text, out bool keepsAll) is var saved && !keepsAll)
         {
-            return (LineEnds.WithSigns(TextOf(value)), LineEnds.WithSigns(saved));
+            return (KeptLineEnds.WithSigns(TextOf(value)), KeptLineEnds.WithSigns(saved));
         }
 
         return (Format.IsCompact && !WillBeCompact ? LineEnds.ToLineFeeds(TextOf(value)) : version is null ? BaseText : Show(value), Text);
@@ -99,7 +100,7 @@ public sealed class ValueDraft
         }
 
         string text = WillBeCompact ? JsonLayout.Compact(Text, Format.IsSpaced)
-            : Format.IsMixed && !_replaced.IsEmpty ? LineEnds.Restore(TextOf(_replaced), Text, out _)
+            : Format.IsMixed && !_replaced.IsEmpty ? KeptLineEnds.Restore(TextOf(_replaced), Text, out _)
             : Text.Replace("\n", Format.LineEnd, StringComparison.Ordinal);
         byte[] value = Encoding.UTF8.GetBytes(text);
         return Format.HasOrderMark ? TextMarks.Mark(value) : value;

@@ -1,10 +1,9 @@
 using System.Text;
 using WebEtcd.Dashboard.Calls;
-using WebEtcd.Dashboard.Security;
 using WebEtcd.Dashboard.Tests.Rendering;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Dashboard.Tests.Security;
+namespace WebEtcd.Dashboard.Tests.Calls;
 
 public sealed class MoveRuleTests
 {

@@ -1,9 +1,8 @@
-using System.Globalization;
 using System.Text;
-using WebEtcd.Dashboard.Calls;
+using WebEtcd.Dashboard.Security;
 using WebEtcd.Shared.Observation;
 
-namespace WebEtcd.Dashboard.Security;
+namespace WebEtcd.Dashboard.Calls;
 
 /// <summary>Decides whether a page moves to a member without a click. members.js gets the result.</summary>
 internal static class MoveRule
@@ -25,11 +24,9 @@ internal static class MoveRule
     {
         { IsServed: false } => Never,
         _ when page is { IsReadOnly: false, MaskedPrefixes.Count: 0 } => Always,
-        { } other when (other.IsReadOnly || !page.IsReadOnly) && MasksAll(other, page.MaskedPrefixes) => ProcessOf(member),
+        { } other when (other.IsReadOnly || !page.IsReadOnly) && MasksAll(other, page.MaskedPrefixes) => PageGuard.ProcessOf(member),
         _ => ByLink,
     };
-
-    public static string ProcessOf(MemberView? member) => (member?.ProcessId ?? 0).ToString("x", CultureInfo.InvariantCulture);
 
     private static bool MasksAll(DashboardView dashboard, IReadOnlyList<byte[]> prefixes)
     {
