@@ -101,29 +101,12 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
         return (await connection.CallAsync(SourceMethods.Range, newer, cancellation)).Kvs.Count > 0;
     }
 
-    public Task<bool> HasDeletionAsync(long afterRevision, long lastRevision, CancellationToken cancellation) => connection.RunAsync(
-        async (calls, options) =>
-        {
-            using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> watch = calls.AsyncDuplexStreamingCall(SourceMethods.Watch, null, options);
-            WatchCreateRequest create = new() { Key = AllKeys, RangeEnd = AllKeys, StartRevision = afterRevision + 1, PrevKv = true, Fragment = true };
-            await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, options.CancellationToken);
-            await foreach (WatchResponse response in watch.ResponseStream.ReadAllAsync(options.CancellationToken))
-            {
-                // The leases of the former clients expire there, which is no write of a client.
-                if (response.Events.Any(static change => change is { Type: Event.Types.EventType.Delete, PrevKv.Lease: 0 }))
-                {
-                    return true;
-                }
-
-                if (response.CompactRevision > 0 || (response is { Fragment: false, Events: [.., var last] } && last.Kv.ModRevision >= lastRevision))
-                {
-                    return false;
-                }
-            }
-
-            throw new FollowSourceException($"{Name} ended the watch.");
-        },
-        cancellation);
+    public async Task<bool> HasDeletionAsync(long afterRevision, long lastRevision, CancellationToken cancellation)
+    {
+        // A deletion at the compacted revision itself has lost its previous value, and older versions of etcd send no event for it.
+        long readable = await FindCompactedRevisionAsync(afterRevision, cancellation);
+        return readable < lastRevision && await WatchForDeletionAsync(readable, lastRevision, cancellation);
+    }
 
     public Task<bool> AllowsLargerRequestsAsync(int maxRequestBytes, CancellationToken cancellation)
     {
@@ -336,6 +319,38 @@ internal sealed class EtcdSource(SourceConnection connection) : IFollowSource
             throw new SourceCompactedException(fromRevision);
         }
     }
+
+    private Task<bool> WatchForDeletionAsync(long afterRevision, long lastRevision, CancellationToken cancellation) => connection.RunAsync(
+        async (calls, options) =>
+        {
+            using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> watch = calls.AsyncDuplexStreamingCall(SourceMethods.Watch, null, options);
+            WatchCreateRequest create = new() { Key = AllKeys, RangeEnd = AllKeys, StartRevision = afterRevision + 1, PrevKv = true, Fragment = true };
+            await watch.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, options.CancellationToken);
+            await foreach (WatchResponse response in watch.ResponseStream.ReadAllAsync(options.CancellationToken))
+            {
+                // etcd keeps the stream open. The connection tells an ended token from a refused user by the text.
+                if (response.Canceled)
+                {
+                    throw response.CompactRevision > 0
+                        ? new SourceCompactedException(response.CompactRevision)
+                        : new RpcException(new Status(StatusCode.PermissionDenied, response.CancelReason));
+                }
+
+                // The leases of the former clients expire there, which is no write of a client.
+                if (response.Events.Any(static change => change is { Type: Event.Types.EventType.Delete, PrevKv.Lease: 0 }))
+                {
+                    return true;
+                }
+
+                if (response is { Fragment: false, Events: [.., var last] } && last.Kv.ModRevision >= lastRevision)
+                {
+                    return false;
+                }
+            }
+
+            throw new FollowSourceException($"{Name} ended the watch.");
+        },
+        cancellation);
 
     private async Task<bool> IsCompactedAsync(long revision, CancellationToken cancellation)
     {

@@ -74,6 +74,23 @@ public sealed class EtcdSourceTests
     }
 
     [Fact]
+    public async Task A_deletion_is_found_in_the_history_that_a_compaction_has_left()
+    {
+        await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();
+        using SourceConnection connection = new(OptionsFor(etcd));
+        await using EtcdSource source = connection.OpenSource();
+        long takenOver = await PutAsync(connection, "a");
+        await PutAsync(connection, "b");
+        long compacted = await PutAsync(connection, "b");
+        await connection.CallAsync(SourceMethods.Compact, new CompactionRequest { Revision = compacted }, None).Soon();
+        Assert.False(await source.HasDeletionAsync(takenOver, compacted, None).Soon());
+
+        await connection.CallAsync(SourceMethods.DeleteRange, new DeleteRangeRequest { Key = ByteString.CopyFromUtf8("a") }, None).Soon();
+
+        Assert.True(await source.HasDeletionAsync(takenOver, compacted + 1, None).Soon());
+    }
+
+    [Fact]
     public async Task A_fenced_source_refuses_writes_until_the_fence_is_removed()
     {
         await using RealEtcdServer etcd = await RealEtcdServer.StartAsync();

@@ -14,7 +14,7 @@ public sealed class LateKeyTests
     private readonly FollowTables _stored = new(TakenOver);
     private int _questions;
     private bool _hasKey;
-    private Event? _change;
+    private WatchResponse _watched = new() { Events = { new Event { Kv = new() { ModRevision = 91 } } } };
 
     [Fact]
     public async Task The_source_is_asked_once_for_each_new_revision_until_it_has_such_a_key()
@@ -23,7 +23,7 @@ public sealed class LateKeyTests
         await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
         LateKeyCheck check = new(source, _progress, StoreAsync);
         (long Revision, bool HasKey, int Questions, long Found)[] steps =
-            [(90, false, 0, 0), (91, false, 1, 0), (91, false, 1, 0), (92, true, 2, 90), (93, false, 2, 90)];
+            [(90, false, 0, 0), (91, false, 2, 0), (91, false, 2, 0), (92, true, 3, 90), (93, false, 3, 90)];
         foreach ((long revision, bool hasKey, int questions, long found) in steps)
         {
             _hasKey = hasKey;
@@ -60,11 +60,21 @@ public sealed class LateKeyTests
     [InlineData(false, 0)]
     public async Task A_deletion_counts_unless_its_key_had_a_lease(bool isPlainKey, long found)
     {
-        _change = new Event { Type = Event.Types.EventType.Delete, Kv = new() { ModRevision = 91 }, PrevKv = new() { Lease = isPlainKey ? 0 : 3 } };
+        _watched.Events[0].MergeFrom(new Event { Type = Event.Types.EventType.Delete, PrevKv = new() { Lease = isPlainKey ? 0 : 3 } });
         await using ScriptedMember member = await StartAsync();
         await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
         await new LateKeyCheck(source, _progress, StoreAsync).RunAsync(_stored, State, TestContext.Current.CancellationToken);
         Assert.Equal(found, _stored.LateAfterRevision);
+    }
+
+    [Fact]
+    public async Task A_refused_watch_is_reported_as_a_refusal()
+    {
+        _watched = new WatchResponse { Created = true, Canceled = true, CancelReason = "etcdserver: permission denied" };
+        await using ScriptedMember member = await StartAsync();
+        await using EtcdSource source = PatientOptions.For(member.Address).OpenSource();
+        LateKeyCheck check = new(source, _progress, StoreAsync);
+        await Assert.ThrowsAsync<SourceRefusalException>(() => check.RunAsync(_stored, State, TestContext.Current.CancellationToken));
     }
 
     private Task StoreAsync(FollowTables seen, Action<FollowTables> change, CancellationToken cancellation)
@@ -77,10 +87,10 @@ public sealed class LateKeyTests
     {
         if (method == "Watch")
         {
-            return _change is null ? new WatchResponse { CompactRevision = 91 } : new WatchResponse { Events = { _change } };
+            return _watched;
         }
 
         _questions++;
-        return _hasKey ? new RangeResponse { Count = 5, Kvs = { new KeyValue() } } : new RangeResponse { Count = 5 };
+        return _hasKey ? new RangeResponse { Count = 5, Kvs = { new KeyValue() } } : new RangeResponse { Count = 5, Header = new() { Revision = 90 } };
     });
 }
