@@ -72,8 +72,8 @@ internal static partial class Secrets
     private const string ValueAfterComma = @"(?<=\( ?[""'][\w.-]{1,64})[""'] ?, {0,8}" + QuotedValue
         + @"|(?<=(^|\n)[\w.-]{1,64})" + IsIdentifier + @", ?[^\s,]{1,256}\r?(\n|$)";
 
-    // As in a Dockerfile, SQL, nginx or PHP.
-    private const string SecretAfterName = Words + @"[\w.-]{0,32}" + NotADescription
+    // As in a Dockerfile, SQL, nginx or PHP. The looks back are expensive, so they run only at the end of the name.
+    private const string SecretAfterName = Words + @"(?>[\w.-]{0,32})(?=[ \t""',])" + NotADescription
         + @"([ \t]{1,64}" + QuotedValue + "|" + IsIdentifier + @"[ \t]{1,64}[^\s#]|" + ValueAfterComma + ")";
 
     // A section of TOML or INI, such as [db.credentials].
