@@ -45,6 +45,28 @@ public sealed class ResultNoteTests : IAsyncDisposable
         page.WaitForAssertion(() => Assert.Empty(page.FindAll(".writing, .notice--error")));
     }
 
+    [Theory]
+    [Trait(Gate.Trait, Gate.Only)]
+    [InlineData("changed")]
+    [InlineData("deleted")]
+    public void An_open_editor_says_what_has_happened_to_its_key(string change)
+    {
+        IRenderedComponent<KeysPage> page = OpenKey();
+        Click(page, "Edit");
+        page.WaitForElement("textarea").Change("mine");
+
+        if (change == "deleted")
+        {
+            _context.Store.Delete("k");
+        }
+        else
+        {
+            _context.Store.Put("k", "theirs");
+        }
+
+        Assert.Contains($"has {change} this key since you started editing.", page.WaitForElement(".writing .kept").TextContent, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_conflict_of_a_closed_delete_dialog_offers_no_overwrite()
     {

@@ -61,6 +61,19 @@ public sealed class ConsoleFrameTests
     }
 
     [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task A_comparison_in_a_read_only_console_offers_no_promotion(bool isReadOnly, bool isOffered)
+    {
+        await using DashboardContext context = new(switches: new DashboardRestrictions { IsReadOnly = isReadOnly });
+        context.Services.AddSingleton<IConsoleService>(new FixedConsole(Source));
+        context.Store.Put("/a/x", "1");
+        IRenderedComponent<KeysPage> page = context.Open<KeysPage>("/ui/diff?prefix=/a/&with=folder&other=/b/");
+        page.WaitForElement(".differences");
+        Assert.Equal(isOffered, page.Find(".bulk__subject").TextContent.Contains("Promote to /b/", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(true, false, "The state of a cluster as of 2030-01-31 14:00:05.000 UTC.")]
     [InlineData(true, true, "The state of a cluster whose last write was at 2030-01-31 14:00:05.000 UTC.")]
     [InlineData(false, true, "The state of a cluster at one moment. The backup does not show its time.")]

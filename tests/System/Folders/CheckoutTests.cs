@@ -140,6 +140,8 @@ public sealed class CheckoutTests
         healthy 2479
         export WEBETCD_ENDPOINTS=localhost:2479
         exits 2 apply d f < /dev/null; says 'Add --yes'
+        TERM=xterm NO_COLOR=1 /usr/bin/python3 -c 'import pty; pty.spawn(["webetcd", "diff", "d", "f"])' < /dev/null > "$top/printed"
+        says '+1'; grep --quiet --fixed-strings $'\e[32m' "$top/printed" && exit 1
         echo y | TERM=xterm NO_COLOR= /usr/bin/python3 -c 'import pty; pty.spawn(["webetcd", "apply", "d", "f"])' > "$top/printed"
         says 'of f/ in cluster shop ('; says $'\e[32m+1'; says 'webetcd rollback f/ --to 1 --replace-all'
         webetcd doctor > "$top/printed"; says localhost:2479

@@ -141,6 +141,45 @@ public sealed partial class BusiestPageTests : IAsyncDisposable
         Assert.Equal((2048, isRemoved ? 5 : 9), (saved.MaxBytes, saved.MaxWritesPerSecond));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Report_only_is_kept_whether_the_dialog_or_another_user_has_set_it(bool isSetInDialog)
+    {
+        FolderLimit opened = new("a/"u8.ToArray(), 1024, 5, ReportsOnly: false);
+        _context.Load.Limits.Add(new LimitStatus(opened, 0, 0));
+        IRenderedComponent<LimitsCard> card = _context.Render<LimitsCard>();
+        card.Find(".limit button").Click();
+        _context.Load.Limits[0] = new LimitStatus(opened with { MaxBytes = 4096, ReportsOnly = !isSetInDialog }, 0, 0);
+
+        card.Find("input[name=reports-only]").Change(isSetInDialog);
+        card.Find("form").Submit();
+        Assert.StartsWith("This limit was changed", TextOf(card, ".field__problem"), StringComparison.Ordinal);
+        card.Find("form").Submit();
+
+        Assert.True(Assert.Single(_context.Load.Limits).Limit.ReportsOnly);
+    }
+
+    [Theory]
+    [InlineData(1024, 0, "1 KiB", "")]
+    [InlineData(0, 5, "", "5")]
+    public void The_field_of_an_unlimited_part_is_empty(long bytes, long rate, string bytesText, string rateText)
+    {
+        _context.Load.Limits.Add(new LimitStatus(new FolderLimit("a/"u8.ToArray(), bytes, rate, ReportsOnly: false), 0, 0));
+        IRenderedComponent<LimitsCard> card = _context.Render<LimitsCard>();
+        card.Find(".limit button").Click();
+        Assert.Equal(bytesText, card.Find("input[name=bytes]").GetAttribute("value"));
+        Assert.Equal(rateText, card.Find("input[name=rate]").GetAttribute("value"));
+    }
+
+    [Fact]
+    public void Refusals_without_a_known_client_name_none()
+    {
+        FolderLimit limit = new("a/"u8.ToArray(), 100, 0, ReportsOnly: false);
+        _context.Load.Limits.Add(new LimitStatus(limit, 0, 1) { Refusals = [new(LimitCause.Size, 3, "")] });
+        Assert.EndsWith("3 refused by the size limit", TextOf(_context.Render<LimitsCard>(), ".table__second"), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Other_users_than_root_see_limits_but_no_buttons_and_no_names_in_findings()
     {

@@ -178,6 +178,7 @@ public sealed class FollowTests : IAsyncDisposable
 
         Assert.Equal("Sourcerefuses this cluster", page.Find(".pair__head").TextContent);
         Assert.Contains("Wrong password.", page.Markup, StringComparison.Ordinal);
+        Assert.Equal(phase == FollowPhase.Independent, page.Markup.Contains("refuses the check for later writes", StringComparison.Ordinal));
         Assert.DoesNotMatch("--without-source|has not answered|Stop the source", page.Markup);
     }
 

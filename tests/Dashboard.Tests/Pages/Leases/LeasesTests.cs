@@ -160,6 +160,19 @@ public sealed class LeasesTests : IAsyncDisposable
         Assert.EndsWith("/ui/leases", _context.Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("xyz")]
+    [InlineData("12345678901234567")]
+    public void A_malformed_id_grants_no_lease(string id)
+    {
+        IRenderedComponent<LeasesPage> page = _context.Open<LeasesPage>("/ui/leases?new=1");
+        page.Find("input[name=ttl]").Change("90");
+        page.Find("input[name=id]").Change(id);
+        page.Find("form").Submit();
+        Assert.Contains("An ID has up to 16 hex digits.", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Empty(_context.Leases.SecondsLeft);
+    }
+
     [Fact]
     public void Long_lists_of_leases_have_pages()
     {

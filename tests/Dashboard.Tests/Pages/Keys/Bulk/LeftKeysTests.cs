@@ -32,6 +32,34 @@ public sealed class LeftKeysTests : IAsyncDisposable
         Assert.Equal(title.StartsWith("Partly", StringComparison.Ordinal), page.FindAll(".bulk__result .notice--warning").Count == 1);
     }
 
+    [Theory]
+    [InlineData("&rename=1", "Partly done: 1 key renamed.", "/a/y=2 /b/x=1")]
+    [InlineData("", "2 keys copied.", "/a/x=1 /a/y=2 /b/x=1 /b/y=2")]
+    public void Only_a_move_needs_the_right_to_write_its_source(string option, string title, string content)
+    {
+        Put("/a/x=1", "/a/y=2");
+        (_context.Access.IsEnabled, _context.Access.Caller) = (true, "alice");
+        _context.Access.AddRole("mover", Grant("/a/", "/a0", Permission.Types.Type.Read), Grant("/a/x", ""), Grant("/b/", "/b0"));
+        _context.Access.AddUser("alice", true, "mover");
+
+        Run(_context.Open<KeysPage>($"/ui/copy?from=/a/&to=/b/{option}"), title);
+
+        Assert.Equal(content, Content);
+
+        static Permission Grant(string key, string end, Permission.Types.Type type = Permission.Types.Type.Readwrite) =>
+            new() { Key = ByteString.CopyFromUtf8(key), RangeEnd = ByteString.CopyFromUtf8(end), PermType = type };
+    }
+
+    [Fact]
+    public void A_key_that_stays_cannot_be_ticked()
+    {
+        Put("/a/x=1", "/a/y=1", "/b/y=2");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=/a/&to=/b/");
+
+        Assert.Equal(2, page.WaitForElements(".differences tbody td:first-child").Count);
+        Assert.Equal("/b/x", Assert.Single(page.FindAll(".differences tbody .differences__tick")).TextContent.Trim());
+    }
+
     [Fact]
     public void A_promotion_asks_only_for_its_ticked_rows()
     {
@@ -76,6 +104,22 @@ public sealed class LeftKeysTests : IAsyncDisposable
         Run(page, "Partly undone: 1 key deleted.");
 
         Assert.Equal("/old=false", Content);
+    }
+
+    [Fact]
+    public void Only_the_dry_run_advises_to_tick_an_only_copy()
+    {
+        Put("/old=true");
+        DeleteRangeRequest deletion = new() { Key = ByteString.CopyFromUtf8("/old") };
+        _context.Store.Write(revision => [.. Put("/new", "true", revision), .. Put("/other", "1", revision), .. _context.Store.Delete(deletion, revision)]);
+        Put("/old=false");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>($"/ui/restore?undo={_context.Store.Revision - 1}");
+        page.WaitForAssertion(() => Assert.Contains("Tick such a key", page.Markup, StringComparison.Ordinal));
+
+        Run(page, "Partly undone: 1 key deleted.");
+
+        Assert.Matches(@"its old key:\s+/new", page.Find(".bulk__result").TextContent);
+        Assert.DoesNotContain("Tick such a key", page.Markup, StringComparison.Ordinal);
     }
 
     [Fact]
