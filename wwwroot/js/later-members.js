@@ -44,8 +44,8 @@
 
   async function check() {
     const isDue = () => later.some((member) => !reloadedFor.includes(member.origin));
-    // A node that has just failed would leave the browser at its error page.
-    if (isDue() && isIdle() && await webetcdMembers.answers() && isIdle()) {
+    // A node that has just failed would leave the browser at its error page, and the cookie may be another user's by now.
+    if (isDue() && isIdle() && ["page", "restarted"].includes(await webetcdMembers.askOwnNode()) && isIdle()) {
       try {
         sessionStorage.setItem(storageKey, later.map((member) => member.origin).join(" "));
         location.reload();

@@ -18,14 +18,15 @@ internal static class KeptLineEnds
         var old = TextLines.Of(LineEnds.ToLineFeeds(original));
         var lines = TextLines.Of(edited);
         string[] oldEnds = EndsOf(original, old.Count);
-        int[] sources = Interpretation.Run(() => SourcesOf(lines, old), _ => []);
+        int[] matches = Interpretation.Run(() => LineMatches.Of(old, lines, out _), failure => LineMatches.OfCommonEnds(old, lines, out _, out _));
+        int[] sources = SourcesOf(lines, old, matches);
         string usualEnd = LineEnds.UsualOf(original);
         StringBuilder text = new(edited.Length);
         string lastEnd = "";
         keepsAll = true;
         for (int i = 0; i < lines.Count - 1; i++)
         {
-            string? ownEnd = i < sources.Length && sources[i] >= 0 ? oldEnds[sources[i]] : null;
+            string? ownEnd = sources[i] >= 0 ? oldEnds[sources[i]] : null;
             string end = string.IsNullOrEmpty(ownEnd) ? usualEnd : ownEnd;
 
             // A CR and the LF of an empty line would become one line end.
@@ -43,9 +44,8 @@ internal static class KeptLineEnds
         text.Replace("\r\n", "␍␊\n", StringComparison.Ordinal).Replace("\r", "␍\n", StringComparison.Ordinal);
 
     /// <summary>Returns for each new line the old line whose end it takes, or -1.</summary>
-    private static int[] SourcesOf(TextLines lines, TextLines old)
+    private static int[] SourcesOf(TextLines lines, TextLines old, int[] matches)
     {
-        int[] matches = LineMatches.Of(old, lines, out _);
         int[] sources = new int[lines.Count];
         Array.Fill(sources, -1);
         foreach ((int source, int line) in matches.Index().Where(static match => match.Item >= 0))

@@ -16,14 +16,21 @@ internal static class LineMatches
     /// <param name="isComplete">False if the texts have too many differences. Then only their common start and end are matched.</param>
     public static int[] Of(TextLines before, TextLines after, out bool isComplete)
     {
-        (TextLines left, TextLines right) = TextLines.WithoutCommonEnds(before, after);
+        int[] matches = OfCommonEnds(before, after, out TextLines left, out TextLines right);
+        isComplete = left.Count == 0 || right.Count == 0 || TryMatch(left, right, matches);
+        return matches;
+    }
+
+    /// <summary>Matches only the common start and end, and gives the rest of both texts.</summary>
+    public static int[] OfCommonEnds(TextLines before, TextLines after, out TextLines left, out TextLines right)
+    {
+        (left, right) = TextLines.WithoutCommonEnds(before, after);
         int[] matches = new int[before.Count];
         for (int i = 0; i < matches.Length; i++)
         {
             matches[i] = i < left.Offset ? i : i < left.Offset + left.Count ? -1 : i + after.Count - before.Count;
         }
 
-        isComplete = left.Count == 0 || right.Count == 0 || TryMatch(left, right, matches);
         return matches;
     }
 

@@ -80,6 +80,23 @@ public sealed class SameUserTests(ChromiumFixture chromium) : ClusterTest
     }
 
     [Fact]
+    public async Task A_page_does_not_reload_for_later_members_with_the_cookie_of_another_user()
+    {
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 1, Flags = ["--bcrypt-cost=4"] });
+        await using Window window = await SignInAsAnnAsync(cluster, new Uri(cluster.Members[0].Ports.ClientUrl));
+        window.Expect("status of 409");
+        IPage page = window.Page;
+        await window.GoAsync("/ui/leases");
+        await GiveCookieToRootAsync(page, cluster.Members[0]);
+
+        await page.EvaluateAsync("() => { window.isSamePage = true; webetcdLaterMembers.set(['n2', 'http://127.0.0.1:1', 'link']); }");
+        await page.WaitForResponseAsync(response => response.Status == 409);
+        await page.WaitForResponseAsync(response => response.Status == 409);
+
+        Assert.True(await page.EvaluateAsync<bool>("() => window.isSamePage === true"));
+    }
+
+    [Fact]
     public async Task A_sign_out_waits_for_the_node_and_the_login_notices_the_quorum()
     {
         ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 2, Flags = ["--bcrypt-cost=4"] });
