@@ -27,7 +27,10 @@ internal sealed class ChangesCommand(ChangesOptions options, Terminal terminal)
     private async Task<int> RunAsync(CancellationToken cancellation)
     {
         using EndpointLoop members = new(
-            options.Members, member => new RestRemote(member, options.Tls, "webetcd-changes"), SignInAsync, Report, terminal.Limits);
+            options.Members, member => new RestRemote(member, options.Tls, "webetcd-changes"), SignInAsync, Report, terminal.Limits)
+        {
+            NeedsCurrentRelease = options.ShowsValues,
+        };
         try
         {
             // The login decides whether --user is a filter.

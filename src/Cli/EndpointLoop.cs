@@ -42,6 +42,9 @@ internal sealed class EndpointLoop(
     /// <summary>Whether the requests are streams, which have no time limit, and for which the loop outlasts any outage.</summary>
     public bool IsEndless { get; set; }
 
+    /// <summary>Whether to leave out members whose dry runs lack the marks for leases, forbidden keys and other operations.</summary>
+    public bool NeedsCurrentRelease { get; init; }
+
     /// <summary>Whether the exception is an expected failure of a command that uses the loop.</summary>
     public static bool IsFailure(Exception error) => error is CommandException || DoctorRemote.IsFailure(error);
 
@@ -193,6 +196,14 @@ internal sealed class EndpointLoop(
         JsonElement cluster = await remote.GetAsync("cluster", timeout.Token);
         string id = AnswerText.Escape(cluster.GetProperty("clusterId").ToString());
         _answered.Add(Member);
+
+        // Each release that has those marks sends this field.
+        if (NeedsCurrentRelease && !cluster.TryGetProperty("clusterName", out _))
+        {
+            Leave(Fault.Unusable, "it runs an earlier release than this command. Upgrade it, or name another member");
+            return false;
+        }
+
         if (ClusterId is null)
         {
             (ClusterId, ClusterName) = (id, cluster.TextOf("clusterName"));

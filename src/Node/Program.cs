@@ -44,13 +44,13 @@ return args switch
     _ => await ServeAsync(args),
 };
 
-// A CI system cancels a job with SIGTERM, and its log must still get the rollback command.
+// A CI system cancels a job with SIGTERM, and its log must still get the rollback command. "timeout" sends that signal twice.
 static Task<int> RunFolderCommandAsync(FolderAction action, string[] args) => RunUntilInterruptedAsync(async interrupted =>
 {
     using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
     using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
     {
-        signal.Cancel = !stop.IsCancellationRequested;
+        signal.Cancel = true;
         stop.Cancel();
     });
     return await FolderCommand.RunAsync(action, args, Terminal.OfProcess(), stop.Token);

@@ -45,7 +45,7 @@ internal sealed class ScriptedMember : IAsyncDisposable
         member._app.Run(member.AnswerAsync);
         await member._app.StartAsync();
         member.Url = member._app.Urls.Single();
-        return member.On("cluster", Json($"{{'clusterId':'{clusterId}'}}"));
+        return member.On("cluster", Json($"{{'clusterId':'{clusterId}','clusterName':''}}"));
     }
 
     /// <param name="json">With apostrophes in place of quotes.</param>

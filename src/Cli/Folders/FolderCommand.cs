@@ -25,7 +25,10 @@ internal sealed class FolderCommand : IDisposable
             member => new RestRemote(member, options.Tls, _client),
             (remote, cancellation) => remote.SignInAsync(login, options.Token, cancellation),
             Report,
-            terminal.Limits);
+            terminal.Limits)
+        {
+            NeedsCurrentRelease = true,
+        };
     }
 
     public static async Task<int> RunAsync(FolderAction action, string[] args, Terminal terminal, CancellationToken cancellation)
@@ -85,7 +88,7 @@ internal sealed class FolderCommand : IDisposable
         }
 
         FolderRequest request = new(_options, source);
-        Task<FolderPlan> planning = request.PlanAsync(_members, cancellation);
+        Task<FolderPlan> planning = PlanAsync(request, cancellation);
         await ShowProgressAsync(planning, "comparing");
         FolderPlan plan = _report.Plan = await planning;
         Show(plan);
@@ -107,6 +110,26 @@ internal sealed class FolderCommand : IDisposable
             string[] left = [.. plan.Keys.Where(key => !key.IsWrite && !key.IsSpared).Select(key => key.Name)];
             string names = left.Length > 0 ? $": {FileProblems.NamesOf(left)}" : "";
             _report.Errors.Add(new Refusal("partial", $"Not all keys are as asked{names}."));
+        }
+    }
+
+    /// <summary>The operation of an interrupted command goes on. A plan that is made meanwhile lacks the keys that it has yet to write.</summary>
+    private async Task<FolderPlan> PlanAsync(FolderRequest request, CancellationToken cancellation)
+    {
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            FolderPlan plan = await request.PlanAsync(_members, cancellation);
+            if (!plan.Answer.IsSet("folderBusy"))
+            {
+                return plan;
+            }
+
+            if (isFirst)
+            {
+                Report($"Waiting for another bulk operation, which is still writing {AnswerText.Escape(_options.Folder)}.");
+            }
+
+            await Task.Delay(_terminal.Limits.Pause, cancellation);
         }
     }
 

@@ -70,6 +70,21 @@ internal sealed class RunService(
     /// <summary>Lists the runs of the caller that have begun and not ended; for root, those of all users.</summary>
     public async Task<IReadOnlyList<UnfinishedRun>> ListAsync(CallContext call) => Describe(await log.ListAsync(call));
 
+    /// <summary>
+    /// Whether a run of any user is still writing the folder that a prune or a restore from the history would set. Ask before the plan is
+    /// read: the run's later steps would change keys that the plan finds equal.
+    /// </summary>
+    public async Task<bool> IsFolderBusyAsync(RunRequest request, CallContext call)
+    {
+        if (((request as RunRequest.Prune)?.Target.To ?? (request as RunRequest.RestoreHistory)?.Prefix) is not { } folder)
+        {
+            return false;
+        }
+
+        RunList list = await log.ListAsync(call);
+        return Describe(list).Concat(Describe(list.Hidden, list.MemberId, isMarked: true)).Any(run => run.IsRunning && run.MayChange(folder));
+    }
+
     /// <exception cref="EtcdException">The caller has no such unfinished run.</exception>
     public async Task<UnfinishedRun> FindAsync(RunMark mark, CallContext call) =>
         (await ListAsync(call)).FirstOrDefault(run => run.Mark == mark)

@@ -17,6 +17,10 @@ internal sealed record UnfinishedRun(RunMark Mark, RunRecord Record, bool IsRunn
     /// <summary>The folder into which it writes; empty for the root, and if it is unknown.</summary>
     public byte[] Folder => (Action?.Copy?.Target ?? Action?.File?.Target ?? Action?.Backup?.Prefix ?? Record.Intent?.Folder)?.ToByteArray() ?? [];
 
+    /// <summary>Whether it can write or delete a key with this prefix.</summary>
+    public bool MayChange(byte[] prefix) => new[] { Folder, Action?.Restore?.Prefix.ToByteArray(), Action?.Copy?.Scope.Folder.ToByteArray() }
+        .Any(own => own is not null && (own.StartsWith(prefix) || prefix.StartsWith(own)));
+
     /// <summary>Such as "480 of 2,000 keys renamed from old/ to new/".</summary>
     public string Description
     {

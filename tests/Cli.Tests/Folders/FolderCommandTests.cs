@@ -129,6 +129,28 @@ public sealed class FolderCommandTests : FolderTest
     }
 
     [Fact]
+    public async Task A_plan_is_made_only_after_another_operation_has_ended()
+    {
+        Member.On("dryRun", Plan("", ",'folderBusy':true"), Plan("", ",'folderBusy':true"), Plan(UpdateA));
+
+        Assert.Equal(0, await RunAsync("apply -y"));
+
+        Assert.Single(Member.Seen("import"));
+        Assert.Single(Errors.Lines, line => line.Contains("Waiting for another bulk operation", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_member_of_the_previous_release_gets_no_request()
+    {
+        Member.On("cluster", Json("{'clusterId':'c1'}"));
+
+        Assert.Equal(3, await RunAsync("diff"));
+
+        AssertError("it runs an earlier release");
+        Assert.Empty(Member.Seen("dryRun"));
+    }
+
+    [Fact]
     public async Task A_full_folder_is_refused()
     {
         Member.On("dryRun", Plan(UpdateA, ",'folderFull':'f/ is full.'"));

@@ -43,6 +43,29 @@ public sealed class ReviewTests(SyncHost host) : IClassFixture<SyncHost>
         Assert.Equal([isFull, isFull, false], answers.Select(static answer => answer["folderFull"] is not null));
     }
 
+    [Fact]
+    public async Task A_dry_run_says_whether_any_operation_is_still_writing_its_folder()
+    {
+        long before = await host.ResetAsync("/app/a=1", "/other/a=1");
+        string reader = await CreateReaderAsync("busy");
+        string big = new('v', 600_000);
+        int steps = 0;
+        string?[] during = [];
+        async Task<string?[]> AskAsync() =>
+        [
+            (await host.SendAsync(Review, """{"a":"1"}""", reader))["folderBusy"],
+            (await host.SendAsync($"POST restore//app?revision={before}&dryRun"))["folderBusy"],
+            (await host.SendAsync("POST import//app/x/deep?overwrite&prune&dryRun", """{"a":"1"}"""))["folderBusy"],
+            (await host.SendAsync("POST import//other?overwrite&prune&dryRun", """{"a":"1"}"""))["folderBusy"],
+        ];
+        host.Bench.BeforeStep = async _ => during = ++steps == 2 ? await AskAsync() : during;
+
+        Assert.Equal(200, (await host.SendAsync("POST import//app/x", $$"""{"a":"{{big}}","b":"{{big}}","c":"{{big}}"}""")).Status);
+
+        Assert.Equal<string?>(["True", "True", "True", null], during);
+        Assert.All(await AskAsync(), Assert.Null);
+    }
+
     private async Task<string> CreateReaderAsync(string name) =>
         (await host.Node.CreateTokenAsync("alice", "/app/", isReadOnly: true, name: name)).Secret;
 }

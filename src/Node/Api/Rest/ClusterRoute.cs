@@ -49,7 +49,7 @@ internal sealed class ClusterRoute(
             showsUsers && member is { Reachable: true, Secret.KnowsWithdrawals: true } ? SecretOf(member.Secret) : null);
         return new ClusterBody(
             $"{view.ClusterId:x}",
-            summary.Serving?.ClusterName is { Length: > 0 } name ? name : null,
+            summary.Serving?.ClusterName ?? "",
             summary.Serving?.NameOrId(),
             summary.Health.ToString().ToLowerInvariant(),
             summary.Sentence,

@@ -16,6 +16,8 @@ public sealed class AspireExampleTests
     /// <summary>Errors of a build that cannot download Aspire's programs, which no other test needs.</summary>
     private static readonly string[] Unreachable = ["MSB4236", "NU1101", "NU1102", "NU1301"];
 
+    private static string Platform => RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
+
     [Fact]
     public async Task The_example_starts_a_node_and_passes_its_address_to_other_programs()
     {
@@ -78,8 +80,14 @@ public sealed class AspireExampleTests
             </configuration>
             """);
         await File.WriteAllTextAsync(directory["App/App.csproj"], $"""
-            <Project Sdk="Aspire.AppHost.Sdk/{Version}">
+            <Project Sdk="Microsoft.NET.Sdk">
               {Console}
+              <ItemGroup>
+                <PackageReference Include="Aspire.Hosting.AppHost" Version="{Version}" />
+                <!-- These replace the Aspire CLI, which brings the same two programs. -->
+                <PackageReference Include="Aspire.Hosting.Orchestration.{Platform}" Version="{Version}" />
+                <PackageReference Include="Aspire.Dashboard.Sdk.{Platform}" Version="{Version}" />
+              </ItemGroup>
               <ItemGroup><PackageReference Include="WebEtcd.Aspire.Hosting" Version="{package["WebEtcd.Aspire.Hosting.".Length..]}" /></ItemGroup>
             </Project>
             """);

@@ -4,7 +4,7 @@ namespace WebEtcd.Node.Api.Rest.Bodies;
 /// <param name="Quorum">Whether that member reaches a quorum.</param>
 internal sealed record ClusterBody(
     string ClusterId,
-    string? ClusterName,
+    string ClusterName,
     string? Member,
     string Health,
     string Summary,

@@ -58,6 +58,9 @@ internal abstract record RunAnswerBody
     [Described("In a dry run that a folder's size limit would refuse, the reason, for people.")]
     public string? FolderFull { get; private set; }
 
+    [Described("In the dry run of a prune or of a restore from the history, true if another operation is still writing the folder.")]
+    public bool? FolderBusy { get; init; }
+
     [Described("In a dry run, the folders that it would change.")]
     public IEnumerable<RunFolderBody>? Folders { get; private set; }
 

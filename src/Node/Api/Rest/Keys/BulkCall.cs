@@ -31,6 +31,8 @@ internal sealed class BulkCall(RunService runs, ValueHistory history, RestCall c
         RemovesLeases = ReadChoice(call, Leased) is not null,
     };
 
+    private bool _isFolderBusy;
+
     public static RestParameter DryRun { get; } = RestParameter.Flag("dryRun", "Writes nothing, and returns the differences.", example: true);
 
     public static RestParameter Secrets { get; } = RestParameter.Flag("secrets", "Shows secrets in the differences.");
@@ -56,6 +58,7 @@ internal sealed class BulkCall(RunService runs, ValueHistory history, RestCall c
     {
         try
         {
+            _isFolderBusy = IsDryRun && await runs.IsFolderBusyAsync(request, call.Context);
             return await runs.PlanAsync(request, _conditions, AdmitAsync, call.Context);
         }
         catch (RunRefusedException refused)
@@ -113,6 +116,8 @@ internal sealed class BulkCall(RunService runs, ValueHistory history, RestCall c
                     added > 0 ? $"{Units.Plural(added, "key was created meanwhile, and stays", "keys were created meanwhile, and stay")}." : null),
             };
         }
+
+        answer = _isFolderBusy ? answer with { FolderBusy = true } : answer;
 
         // The dry run of a prune reviews a change for a later writer, and its caller may read the whole folder.
         BulkPlan forecast = answer is ImportResultBody { Differs: not null } ? result.Plan.AsPermitted() : result.Plan;
