@@ -69,13 +69,12 @@ public sealed class FolderActionsJourneyTests(ChromiumFixture chromium)
         await page.Locator(".change:has(.change__key--run) .change__undo").ClickAsync();
         await Expect(page.Locator(".bulk__left")).ToContainTextAsync("left alone: /new/007");
         await page.Locator(".bulk__run .button").ClickAsync();
-        await Expect(page.Locator(".bulk__result")).ToContainTextAsync("Undone: 540 keys restored, 539 deleted.");
+        await Expect(page.Locator(".bulk__result")).ToContainTextAsync("Partly undone: 540 keys restored, 539 deleted.");
         await window.AssertCleanInBothThemesAsync("an undone run");
         await window.GoAsync("/ui/keys?prefix=/new/");
         await Expect(page.Locator(".entry__value")).ToHaveTextAsync(["edited since"]);
         await window.GoAsync("/ui/diff?from=541");
-        await Expect(page.Locator(".bulk__fates button")).ToHaveTextAsync(["540 changed", "1 added"]);
-        await Expect(page.Locator(".differences tbody .quiet:text-is('the same value')")).ToHaveCountAsync(100);
+        await Expect(page.Locator(".differences tbody td:first-child")).ToHaveTextAsync(["/new/007"]);
     }
 
     [Fact]
