@@ -266,7 +266,7 @@ internal sealed class FollowService(
             }
         }
 
-        return new TakeOverStep(Step, TakeOverStepState.Failed, $"{reason}. The leader keeps trying.");
+        return new TakeOverStep(Step, TakeOverStepState.Failed, $"{reason.TrimEnd('.')}. The leader keeps trying.");
     }
 
     private async Task<ulong> BeginAsync(FollowTables? follow, TakeOverOptions options, CancellationToken cancellation)

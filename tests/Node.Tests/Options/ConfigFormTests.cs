@@ -20,6 +20,7 @@ public sealed class ConfigFormTests
         Assert.Empty(result.Errors);
         Assert.Empty(result.Warnings);
         Assert.Equal(EffectiveText.Of(NodeOptionsParser.Parse([], NoEnvironment).Options!), EffectiveText.Of(result.Options!));
+        Assert.DoesNotContain(Flag.Mask, EffectiveText.Of(result.Options!), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -356,6 +356,7 @@ public sealed class DirectEditTests : IAsyncDisposable
     [InlineData("/a/host ", "The name ends with a space.")]
     [InlineData("/a/ host", "The name begins with a space.")]
     [InlineData("/b /host", "A folder ends with a space.")]
+    [InlineData("/b/", "The name ends with a slash, like that of a folder.")]
     public void A_new_name_with_a_space_at_an_end_needs_a_confirmation(string name, string warning)
     {
         _context.Store.Put("/a/rate-limit", "10");
@@ -378,6 +379,20 @@ public sealed class DirectEditTests : IAsyncDisposable
         Assert.Equal("", Content);
         Click(page, "Use this name anyway");
         page.WaitForAssertion(() => Assert.Equal("host␣", page.Find(".entry__name").TextContent));
+    }
+
+    [Theory]
+    [InlineData("edited", true)]
+    [InlineData("old", false)]
+    public void A_rename_mentions_a_kept_draft(string text, bool isKept)
+    {
+        _context.Store.Put("k", "old");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/keys?key=k");
+        Click(page, "Edit");
+        page.WaitForElement("textarea[name=value]").Change(text);
+        page.Find("code-editor").TriggerEvent("oncancel", EventArgs.Empty);
+        page.WaitForElement("#key-menu").Children[0].Click();
+        Assert.Equal(isKept, page.WaitForElement("dialog").TextContent.Contains("Your kept draft is not saved", StringComparison.Ordinal));
     }
 
     public ValueTask DisposeAsync() => _context.DisposeAsync();

@@ -85,6 +85,16 @@ public sealed class DifferencesTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_restore_that_changes_only_a_lease_says_so()
+    {
+        _context.Leases.SecondsLeft[7] = 60;
+        _context.Store.Put("/prod/a", "equal", lease: 7);
+        _context.Store.Put("/prod/a", "equal");
+        IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/restore?prefix=/prod/&asof=8");
+        page.WaitForAssertion(() => Assert.Equal(["the same value, with another lease"], Texts(page, "tbody .quiet")));
+    }
+
+    [Fact]
     public void A_key_that_is_unticked_in_a_move_stays_where_it_is()
     {
         IRenderedComponent<KeysPage> page = _context.Open<KeysPage>("/ui/copy?from=/prod/&to=/live/&rename=1");
