@@ -74,12 +74,9 @@ internal sealed class CopyReader(DoctorOptions options, string? login, LocalCopy
                 MemberState state = StateOf(body);
                 DataCopy[] copies = [.. answer.GetProperty("copies").EnumerateArray().Select(CopyOf)];
                 copies[0] = copies[0] with { State = state, IsServing = copies[0].IsServing && !state.HasUnconfirmedLeader };
-                BackupFault[] faults = [.. ItemsOf(answer, "backupFaults").Select(FaultOf)];
-
-                // A member of the previous release repeats the faults among the problems.
-                var listing = new CopyListing(copies, [.. TextsOf(answer, "problems").Except(faults.Select(fault => fault.Text))])
+                var listing = new CopyListing(copies, TextsOf(answer, "problems"))
                 {
-                    Faults = faults,
+                    Faults = [.. ItemsOf(answer, "backupFaults").Select(FaultOf)],
                     KeptFolders = [.. ItemsOf(answer, "keptFolders").Select(path => path.ToString())],
                 };
                 return new MemberReply(address, copies[0].Name, listing);

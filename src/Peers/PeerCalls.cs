@@ -19,7 +19,7 @@ internal sealed class PeerCalls
             : throw new EtcdException(StatusCode.Unimplemented, $"etcdserver: this member does not answer {method}");
 }
 
-/// <summary>Methods that members can call on each other. The numbers are part of the protocol.</summary>
+/// <summary>Methods that members can call on each other. The numbers are part of the protocol; 14 is retired and must not be used again.</summary>
 internal enum PeerMethod : byte
 {
     /// <summary>Returns the members and the id of the cluster. A process that is not a member yet may call it.</summary>
@@ -66,9 +66,6 @@ internal enum PeerMethod : byte
 
     /// <summary>Reports logins that have ended by a sign-out.</summary>
     SignOuts = 51,
-
-    /// <summary>Returns the kinds of replicated state that the member's release knows.</summary>
-    Features = 14,
 
     /// <summary>A member with another history reports that, and learns how far the called member has come.</summary>
     Divergence = 15,

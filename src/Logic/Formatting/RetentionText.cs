@@ -23,7 +23,7 @@ internal static class RetentionText
             return $"You can undo this for the next {Units.Plural(stores.Min(store => store.RetainedRevisions), "revision", "revisions")}.";
         }
 
-        // Automatic compaction is off, or a member has another mode, or is of a release that does not report its retention.
+        // Automatic compaction is off, or a member has another mode, or has never answered.
         if (stores.Count == 0 || stores.Any(store => store.MinRetention == TimeSpan.Zero))
         {
             return UntilCompaction;

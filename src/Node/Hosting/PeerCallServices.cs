@@ -20,16 +20,12 @@ namespace WebEtcd.Node.Hosting;
 /// <summary>Registers the handlers for calls from other members. The node gets them when it starts.</summary>
 internal static class PeerCallServices
 {
-    /// <summary>The previous release refuses tokens, limits and changes of one's own password unless all members name them.</summary>
-    private static readonly ReadOnlyMemory<byte> s_features = "named-tokens\nown-passwords\nfolder-limits"u8.ToArray();
-
     /// <summary>Registers the calls that every node answers. Features that a flag turns on add theirs with <see cref="AddPeerCall"/>.</summary>
     public static IServiceCollection AddPeerCalls(this IServiceCollection services) => services
         .AddPeerCall<IServiceProvider>(PeerMethod.Members, ListMembers)
         .AddPeerCall<ClusterService>(PeerMethod.MemberPromote, static cluster => cluster.AnswerPromoteAsync)
         .AddPeerCall<MemberUpdater>(PeerMethod.MemberUpdate, static updater => updater.AnswerAsync)
         .AddPeerCall<NodeRuntime>(PeerMethod.RemovalHandover, DecideRemovalHandover)
-        .AddPeerCall<IServiceProvider>(PeerMethod.Features, static _ => Answering(static _ => s_features))
         .AddPeerCall<LeaseService>(PeerMethod.LeaseKeepAlive, static leases => leases.AnswerKeepAliveAsync)
         .AddPeerCall<LeaseService>(PeerMethod.LeaseTimeToLive, static leases => leases.AnswerTimeToLiveAsync)
         .AddPeerCall<EtcdStateMachine>(PeerMethod.ListLeases, static state => Answering(request => LeaseListing.Answer(state.Leases, request)))

@@ -32,7 +32,7 @@ internal enum RestartVerdict
 /// <summary>The answer of a running member to an <see cref="IMemberProbe"/>.</summary>
 internal sealed record MemberAnswer(NodeIdentity Identity, IReadOnlyList<MemberRecord> Members)
 {
-    /// <summary>0 from releases that do not report it.</summary>
+    /// <summary>0 if unknown. The probe is no member, so it also reaches a member whose release is too old to report an id.</summary>
     public ulong DirectoryId { get; init; }
 
     /// <summary>The members that it has removed with --force-new-cluster.</summary>

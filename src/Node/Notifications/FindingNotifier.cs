@@ -103,8 +103,7 @@ internal sealed class FindingNotifier(
         return (ReportsCluster(view) || isOwnFailure || IsOwn()) && !IsReportedByOther(finding, view);
     }
 
-    private static bool IsSame(FindingView other, Finding finding) =>
-        other.Code.Length == 0 ? other.Title == finding.Title : other.Code == finding.Code.Name && other.Subject == finding.Subject;
+    private static bool IsSame(FindingView other, Finding finding) => other.Code == finding.Code.Name && other.Subject == finding.Subject;
 
     private static FindingKey KeyOf(FindingNotice notice) => notice.Finding.Key;
 

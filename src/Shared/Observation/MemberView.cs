@@ -44,7 +44,7 @@ public sealed record MemberView
     [FieldNumber(8)]
     public TrafficView Traffic { get; init; } = new();
 
-    /// <summary>The most that the heap may use; 0 for a member of a release without a memory budget.</summary>
+    /// <summary>The most that the heap may use; 0 if the member has never answered.</summary>
     [FieldNumber(60)]
     public long HeapLimitBytes { get; init; }
 
@@ -75,7 +75,7 @@ public sealed record MemberView
     [FieldNumber(112)]
     public bool JoinsByItself { get; init; }
 
-    /// <summary>Has no members if the member's release does not report it.</summary>
+    /// <summary>Has no members if the member has never answered.</summary>
     [FieldNumber(113)]
     public MemberListView MemberList { get; init; } = new();
 
@@ -83,7 +83,7 @@ public sealed record MemberView
     [FieldNumber(121)]
     public IReadOnlyList<FindingView> MembershipFindings { get; init; } = [];
 
-    /// <summary>True if the member has --notify-url. False also for releases without this field, so others do not rely on them.</summary>
+    /// <summary>True if the member has --notify-url.</summary>
     [FieldNumber(122)]
     public bool SendsNotifications { get; init; }
 
@@ -99,7 +99,7 @@ public sealed record MemberView
     [FieldNumber(190)]
     public string ClusterName { get; init; } = "";
 
-    /// <summary>The member's --cluster-color; empty for releases without it.</summary>
+    /// <summary>The member's --cluster-color; empty without it.</summary>
     [FieldNumber(191)]
     public string ClusterColor { get; init; } = "";
 
@@ -107,7 +107,7 @@ public sealed record MemberView
     [FieldNumber(192)]
     public DashboardView? Dashboard { get; init; }
 
-    /// <summary>A random number for each start, which copies of a member do not share; 0 for releases without it.</summary>
+    /// <summary>A random number for each start, which copies of a member do not share; 0 if the member has never answered.</summary>
     [FieldNumber(170)]
     public ulong ProcessId { get; init; }
 
@@ -130,10 +130,10 @@ public sealed record MemberView
 /// <summary>Identifies a finding of a member.</summary>
 public sealed record FindingView
 {
+    /// <summary>Only for the reader of a support bundle. Members compare the code and the subject.</summary>
     [FieldNumber(1)]
     public string Title { get; init; } = "";
 
-    /// <summary>Empty for releases that identify findings by their titles.</summary>
     [FieldNumber(2)]
     public string Code { get; init; } = "";
 
@@ -203,7 +203,7 @@ public sealed record RaftView
     [FieldNumber(24)]
     public TimeSpan ElectionTimeout { get; init; }
 
-    /// <summary>Entries of the log that are not on the member's own disk yet. Null for a release that waits for each of its syncs.</summary>
+    /// <summary>Entries of the log that are not on the member's own disk yet. Null if the member has never answered.</summary>
     [FieldNumber(25)]
     public ulong? UnsyncedEntries { get; init; }
 
@@ -306,7 +306,7 @@ public sealed record StoreView
     [FieldNumber(10)]
     public long QuotaBytes { get; init; }
 
-    /// <summary>How long automatic compaction keeps history at least; zero if it is off, counts revisions, or is not reported.</summary>
+    /// <summary>How long automatic compaction keeps history at least; zero if it is off or counts revisions, or if the member has never answered.</summary>
     [FieldNumber(120)]
     public TimeSpan MinRetention { get; init; }
 
@@ -343,7 +343,7 @@ public sealed record StorageView
     [FieldNumber(3)]
     public long RecycledSegments { get; init; }
 
-    /// <summary>Length of the files of the active segments. Releases without <see cref="Wal"/> count each as a full segment.</summary>
+    /// <summary>Length of the files of the active segments.</summary>
     [FieldNumber(4)]
     public long LogBytes { get; init; }
 
@@ -424,7 +424,7 @@ public sealed record StorageView
     [FieldNumber(45)]
     public bool IsDiskFull { get; init; }
 
-    /// <summary>Null if the member's release does not report it.</summary>
+    /// <summary>Null if the member has never answered.</summary>
     [FieldNumber(50)]
     public WalView? Wal { get; init; }
 }
@@ -482,7 +482,7 @@ public sealed record TrafficView
     [FieldNumber(70)]
     public double QueuedWrites { get; init; }
 
-    /// <summary>Null if the member's release does not report it.</summary>
+    /// <summary>Null if the member has never answered.</summary>
     [FieldNumber(30)]
     public TotalsView? Totals { get; init; }
 

@@ -25,7 +25,7 @@ public sealed class FindingNotifierTests
                 MemberId = id,
                 Reachable = id != unreachable,
                 SendsNotifications = true,
-                MembershipFindings = [new FindingView { Title = finders.Contains(id) ? LostData.Title : "n6 waits to join" }],
+                MembershipFindings = [new FindingView { Code = finders.Contains(id) ? LostData.Code.Name : "another-code" }],
             }),
         ];
         IEnumerable<ulong> reporters = finders.Where(
@@ -36,7 +36,7 @@ public sealed class FindingNotifierTests
     [Fact]
     public void A_member_without_an_address_for_notifications_does_not_silence_the_others()
     {
-        var silent = new MemberView { MemberId = 1, Reachable = true, MembershipFindings = [new FindingView { Title = LostData.Title }] };
+        var silent = new MemberView { MemberId = 1, Reachable = true, MembershipFindings = [new FindingView { Code = LostData.Code.Name }] };
         MemberView[] members =
         [
             silent,
@@ -53,7 +53,7 @@ public sealed class FindingNotifierTests
     }
 
     [Fact]
-    public void Findings_are_compared_by_code_and_subject_if_the_other_member_sends_them()
+    public void Findings_are_compared_by_code_and_subject()
     {
         bool IsLeftTo(FindingView other)
         {

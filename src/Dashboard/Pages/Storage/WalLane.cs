@@ -22,7 +22,7 @@ public sealed record WalLane(MemberView Member, DateTimeOffset Now, IReadOnlyLis
 
     public ulong EntriesSinceSnapshot => Member.Raft.LastIndex - Math.Min(Member.Raft.LastIndex, SnapshotIndex);
 
-    /// <summary>Null if the member's release does not report it.</summary>
+    /// <summary>Null if the member has never answered.</summary>
     public ulong? SyncedIndex => Wal?.SyncedIndex;
 
     /// <summary>Entries of the leader that the member is not known to have; null when unknown.</summary>

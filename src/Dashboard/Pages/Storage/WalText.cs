@@ -18,8 +18,7 @@ public static class WalText
         string segments = Units.Plural(storage.ActiveSegments, "segment", "segments");
         return lane.Wal?.Segments switch
         {
-            null => $"{segments}; version {lane.Member.Version} reports no details",
-            [] => segments,
+            null or [] => segments,
             [var only] => $"{Units.Bytes(storage.LogBytes)} in {segments}, {Units.Bytes(only.UsedBytes)} used",
             [.., var newest] => $"{Units.Bytes(storage.LogBytes)} in {segments}, {Units.Bytes(newest.UsedBytes)} used in the newest",
         };

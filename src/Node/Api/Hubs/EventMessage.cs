@@ -44,7 +44,7 @@ internal sealed record EventMessage(
 /// <summary>Metrics of one member. Latencies are in milliseconds, measured over the last seconds.</summary>
 /// <param name="MemberId">ID of the member in hexadecimal.</param>
 /// <param name="LeaderId">ID of the leader in hexadecimal; null if unknown.</param>
-/// <param name="Wal">Null if the member's release does not report it, or if the member has never answered.</param>
+/// <param name="Wal">Null if the member has never answered.</param>
 internal sealed record MemberMetrics(
     string MemberId,
     string Name,

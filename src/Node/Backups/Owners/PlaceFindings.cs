@@ -154,7 +154,7 @@ internal static class PlaceFindings
         PlaceContent content = view.Ownership.Content;
         foreach (string name in content.Backups.Keys.Order(StringComparer.Ordinal))
         {
-            // Another member may still run a release that writes no notes.
+            // A backup without a note, such as one that an old release has left, may be another member's if it has that member's prefix.
             Owner owner = view.Ownership.OwnerOf(name);
             bool mayBeOwn = owner == Owner.Own || (owner == Owner.Unknown && BackupName.TimeOfOwn(name, view.OtherPrefixes) is not null);
             if (!mayBeOwn && BackupName.TimeOf(name) is { } takenAt)

@@ -41,16 +41,6 @@ public sealed class WalPictureTests : IAsyncDisposable
     }
 
     [Fact]
-    public void A_member_of_an_earlier_release_shows_what_it_reports_and_no_zeros()
-    {
-        IRenderedComponent<WalCard> card = Render(Views.Cluster(1).With(1, OfEarlierRelease));
-        Assert.Empty(card.FindAll(".segment, .wal__plot .wal__synced"));
-        Assert.Equal("2 segments; version 0.1.0 reports no details", TextOf(card.Find(".wals .wal__files")));
-        Assert.Equal("104 entries since", TextOf(card.Find(".wal__since")));
-        Assert.Equal(2, card.FindAll(".table--wal td").Count(cell => cell.TextContent == WalText.NotReported));
-    }
-
-    [Fact]
     public void Lost_members_do_not_stretch_the_axis_and_are_not_said_to_work()
     {
         ClusterView view = WithWal(Views.Cluster(3), 2, wal => wal with { TakingIndex = 7 })
@@ -161,8 +151,6 @@ public sealed class WalPictureTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _context.DisposeAsync();
 
     private static string TextOf(IElement element) => element.TextContent.Trim();
-
-    private static MemberView OfEarlierRelease(MemberView member) => member with { Storage = member.Storage with { Wal = null } };
 
     private static Func<MemberView, MemberView> Sending(TransferView transfer) =>
         member => member with { Links = [new LinkView { MemberId = 3, Transfer = transfer }] };

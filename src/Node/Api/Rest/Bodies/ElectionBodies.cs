@@ -16,7 +16,7 @@ internal sealed record ClusterBody(
 
 /// <param name="Lag">Entries of the leader's log that the member has not stored; null if unknown.</param>
 /// <param name="LastSeen">Only for a member that does not answer.</param>
-/// <param name="Process">A random ID of the process that answers as this member; null if none does, or its release has none.</param>
+/// <param name="Process">A random ID of the process that answers as this member; null if none does.</param>
 internal sealed record ClusterMemberBody(
     string Name,
     string Id,
