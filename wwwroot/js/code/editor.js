@@ -3,8 +3,6 @@
 "use strict";
 (() => {
   const mostDrawn = 20_000;
-  // A text with longer lines has no colours, and wraps.
-  const longestLine = 5_000;
   // The node checks longer texts only when the field loses the focus or is saved.
   const mostTold = 300_000;
   // Line height of a long text; the same as in values.css.
@@ -145,10 +143,11 @@
 
     #draw() {
       const text = this.#field.value;
-      const plain = text.length > longestLine && text.split("\n").some((line) => line.length > longestLine);
+      this.#lines.take(text, this.dataset.language ?? "");
+      // A plain text has no colours, and wraps.
+      const plain = this.#lines.hasLongLine;
       this.toggleAttribute("data-plain", plain);
       this.toggleAttribute("data-long", !plain && text.length > mostDrawn);
-      this.#lines.take(plain ? "" : text, this.dataset.language ?? "");
       const digits = String(this.#lines.length).length;
       if (digits !== this.#digits) {
         this.#digits = digits;
@@ -188,13 +187,7 @@
         return;
       }
       const found = this.hasAttribute("data-plain") || this.#field.selectionStart !== this.#field.selectionEnd ? null : webetcdTyping.partner(this.#field.value, this.#field.selectionStart);
-      CSS.highlights.set("partner", new Highlight(...(found ?? []).map((at) => this.#range(at)).filter(Boolean)));
-    }
-
-    #range(at) {
-      const before = this.#field.value.slice(0, at);
-      const row = this.#lines.rowAt(before.split("\n").length - 1);
-      return row?.isConnected ? webetcdFind.rangeOf(row, at - before.lastIndexOf("\n") - 1, 1) : null;
+      CSS.highlights.set("partner", new Highlight(...(found ?? []).map((at) => this.#lines.rangeAt(at)).filter(Boolean)));
     }
   });
 })();

@@ -2,34 +2,75 @@
 // a multi-line string.
 "use strict";
 window.webetcdLines = class {
+  static #longestLine = 5_000;
+
+  #text = "";
   #lines = [];
-  #language = "";
+  #language = null;
   // Number of lines from the start that are parsed.
   #known = 0;
+  #longLines = 0;
+  // The line that was found last, and its position in the text. The next search starts there.
+  #last = { line: 0, start: 0 };
 
   get length() {
     return this.#lines.length;
   }
 
+  // Whether a line is too long to be drawn.
+  get hasLongLine() {
+    return this.#longLines > 0;
+  }
+
   take(text, language) {
     if (language !== this.#language) {
       this.#language = language;
-      this.#lines = [];
+      [this.#lines, this.#longLines, this.#known, this.#last] = [[], 0, 0, { line: 0, start: 0 }];
+      this.#replace(0, 0, text);
+    } else if (text !== this.#text) {
+      const old = this.#text;
+      const most = Math.min(text.length, old.length);
+      const head = webetcdLines.#equalLength(most, (from, to) => text.slice(from, to) === old.slice(from, to));
+      const fromEnd = (whole, from, to) => whole.slice(whole.length - to, whole.length - from);
+      const tail = webetcdLines.#equalLength(most - head, (from, to) => fromEnd(text, from, to) === fromEnd(old, from, to));
+      const last = this.#find(old.length - tail);
+      // Found second, because the next search must start at a line that the change does not move.
+      const first = this.#find(head);
+      const end = last.start + this.#lines[last.line].text.length + text.length - old.length;
+      this.#replace(first.line, last.line + 1, text.slice(first.start, end));
     }
-    const texts = text.split("\n");
-    const old = this.#lines;
-    const most = Math.min(texts.length, old.length);
-    let first = 0;
-    while (first < most && old[first].text === texts[first]) {
-      first++;
+    this.#text = text;
+  }
+
+  // The length of the equal part of two texts, by binary search. Browsers compare slices much faster than a script compares characters.
+  static #equalLength(most, isEqual) {
+    let [low, high] = [0, most];
+    while (low < high) {
+      const middle = Math.ceil((low + high) / 2);
+      [low, high] = isEqual(low, middle) ? [middle, high] : [low, middle - 1];
     }
-    let same = 0;
-    while (same < most - first && old[old.length - 1 - same].text === texts[texts.length - 1 - same]) {
-      same++;
+    return low;
+  }
+
+  // The line of a position, and the position at which that line starts.
+  #find(at) {
+    let { line, start } = this.#last;
+    while (at < start) {
+      start -= this.#lines[--line].text.length + 1;
     }
-    const fresh = texts.slice(first, texts.length - same).map((line) => ({ text: line, before: undefined, after: null, parts: null, row: null }));
-    this.#lines = [...old.slice(0, first), ...fresh, ...old.slice(old.length - same)];
-    this.#known = Math.min(this.#known, first);
+    while (line < this.#lines.length - 1 && at > start + this.#lines[line].text.length) {
+      start += this.#lines[line++].text.length + 1;
+    }
+    this.#last = { line, start };
+    return this.#last;
+  }
+
+  #replace(from, to, text) {
+    const fresh = text.split("\n").map((line) => ({ text: line, before: undefined, after: null, parts: null, row: null }));
+    const countLong = (lines) => lines.filter((line) => line.text.length > webetcdLines.#longestLine).length;
+    this.#longLines += countLong(fresh) - countLong(this.#lines.slice(from, to));
+    this.#lines = this.#lines.slice(0, from).concat(fresh, this.#lines.slice(to));
+    this.#known = Math.min(this.#known, from);
   }
 
   // The elements of some lines. An unchanged line keeps its element.
@@ -59,8 +100,10 @@ window.webetcdLines = class {
     });
   }
 
-  // Null when the line was not drawn.
-  rowAt(line) {
-    return this.#lines[line]?.row ?? null;
+  // The range of the character at a position. Null when its line is not shown.
+  rangeAt(at) {
+    const { line, start } = this.#find(at);
+    const { row } = this.#lines[line];
+    return row?.isConnected ? webetcdFind.rangeOf(row, at - start, 1) : null;
   }
 };

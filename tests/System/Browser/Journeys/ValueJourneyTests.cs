@@ -249,6 +249,73 @@ public sealed class ValueJourneyTests(ChromiumFixture chromium)
         }
     }
 
+    [Fact]
+    public async Task The_lines_of_the_editor_follow_every_change_of_the_text()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, Json);
+        await EditAsync(window.Page);
+        string? wrong = await window.Page.EvaluateAsync<string?>(
+            """
+            () => {
+              let seed = 1;
+              const below = (limit) => (seed = seed * 48271 % 2147483647) % limit;
+              const insertions = ["", "", "a", "\n", "\n\n", "a\na", "/*", "*/", "é😀", "a".repeat(2600)];
+              const drawn = (lines) => lines.rows(0, lines.length, 0).map((row) => row.outerHTML).join("");
+              const edited = new webetcdLines();
+              let text = "";
+              for (let step = 0; step < 1000; step++) {
+                const from = below(text.length + 1);
+                const to = from + below(step % 10 === 0 ? text.length + 1 : 3);
+                text = step % 50 === 0 ? "" : text.slice(0, from) + insertions[below(insertions.length)] + text.slice(to);
+                const whole = new webetcdLines();
+                [edited, whole].forEach((lines) => lines.take(text, "json"));
+                if (drawn(edited) !== drawn(whole) || edited.hasLongLine !== text.split("\n").some((line) => line.length > 5000)) {
+                  return `step ${step}`;
+                }
+              }
+              return null;
+            }
+            """);
+        Assert.Null(wrong);
+    }
+
+    [Fact]
+    public async Task The_partner_of_a_bracket_is_marked_at_the_end_of_a_long_text()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, $"[{string.Join(',', Enumerable.Repeat(Json, 200))}]");
+        IPage page = window.Page;
+        await EditAsync(page);
+        await Expect(page.Locator("code-editor[data-long]")).ToBeVisibleAsync();
+        await page.Keyboard.PressAsync("Control+End");
+        await page.Keyboard.PressAsync("Enter");
+        await page.Keyboard.TypeAsync("(end");
+        await Expect(page.Locator("code-editor .code__line").Last).ToHaveTextAsync("(end)");
+        await page.Keyboard.PressAsync("End");
+        await page.WaitForFunctionAsync("() => [...CSS.highlights.get('partner') ?? []].join('') === ')('");
+    }
+
+    // Chromium merges what all :has() rules can affect. One rule that can affect any element restyles the whole page, with every line
+    // of a textarea, at each keystroke.
+    [Fact]
+    public async Task A_rule_that_depends_on_has_names_a_class_or_an_element()
+    {
+        await using INodeUnderTest node = await NodesUnderTest.StartAsync();
+        await using Window window = await OpenAsync(node, Json);
+        string[] unnamed = await window.Page.EvaluateAsync<string[]>(
+            """
+            () => {
+              const selectorsOf = (rule) => [rule.selectorText ?? [], ...[...rule.cssRules ?? []].map(selectorsOf)].flat();
+              const withoutArguments = (text) => (/\([^()]*\)/.test(text) ? withoutArguments(text.replace(/\([^()]*\)/g, "")) : text);
+              const isUnnamed = (selector) => /:has.* (\*|:(?!is))[^ .]*$/.test(selector);
+              return [...document.styleSheets].flatMap(selectorsOf)
+                .filter((list) => withoutArguments(list.replace(/:not\(:has/g, ":has:not(")).split(",").some(isUnnamed));
+            }
+            """);
+        Assert.Empty(unnamed);
+    }
+
     private async Task<Window> OpenAsync(INodeUnderTest node, string value, int width = 1280)
     {
         await node.PutAsync("/value", value);
