@@ -56,12 +56,14 @@ internal static partial class Secrets
     private const string Program = "(" + WordStart + "(service|svc|server|manager|controller|operator|bucket)|服[务務])";
 
     // As in YAML, INI and XML, or with the value in a field of its own.
-    private const string NamedSecret = Words + @"[\w.-]{0,32}" + NotADescription
+    private const string RestOfNamedSecret = @"[\w.-]{0,32}" + NotADescription
         + @"\\?[""']?(\s{0,64}[:：=>]|,?\s{0,32}[""']?value[""']?\s{0,8}[:=]|</name>\s{0,32}<value>)";
 
-    // A flag of a command, or a line of two words as in the configuration of Redis.
+    private const string Directive = "(?-i:password|requirepass|masterauth)";
+
+    // A flag of a command, or a line of two words as in the configuration of Redis. The look back is expensive, so it waits for the word.
     private const string SecretAfterSpace = @"--([\w.]{1,32}-){0,4}" + Words + @" [^\s-]"
-        + @"|(?<=(^|\n)[ \t]{0,32}[\w.-]{0,64})(?-i:password|requirepass|masterauth)[ \t]{1,64}\S{1,256}\r?(\n|$)";
+        + "|(?=" + Directive + @")(?<=(^|\n)[ \t]{0,32}[\w.-]{0,64})" + Directive + @"[ \t]{1,64}\S{1,256}\r?(\n|$)";
 
     // Stands after a name such as DB_PASSWORD, X-Api-Key or dbPassword, which is no word of a sentence.
     private const string IsIdentifier = @"(?<=(_|(?-i:[a-z-][A-Z]))[\w.-]{0,64})(?<!" + Program + ")";
@@ -73,12 +75,15 @@ internal static partial class Secrets
         + @"|(?<=(^|\n)[\w.-]{1,64})" + IsIdentifier + @", ?[^\s,]{1,256}\r?(\n|$)";
 
     // As in a Dockerfile, SQL, nginx or PHP. The looks back are expensive, so they run only at the end of the name.
-    private const string SecretAfterName = Words + @"(?>[\w.-]{0,32})(?=[ \t""',])" + NotADescription
+    private const string RestOfNameAndValue = @"(?>[\w.-]{0,32})(?=[ \t""',])" + NotADescription
         + @"([ \t]{1,64}" + QuotedValue + "|" + IsIdentifier + @"[ \t]{1,64}[^\s#]|" + ValueAfterComma + ")";
 
     // A section of TOML or INI, such as [db.credentials].
-    private const string SecretSection = Words + @"(?<=(^|\n)[ \t]{0,32}\[\[?[\w."" -]{0,128})[\w.""-]{0,64}"
+    private const string RestOfSection = @"(?<=(^|\n)[ \t]{0,32}\[\[?[\w."" -]{0,128})[\w.""-]{0,64}"
         + "(?<!" + Description + "|" + Program + @")\]";
+
+    // The words are tried at each position of a text, so the three forms share them.
+    private const string SecretByWord = Words + "(" + RestOfNamedSecret + "|" + RestOfNameAndValue + "|" + RestOfSection + ")";
 
     private const string SecretManifest = @"kind""?:\s{0,8}[""']?Secret\b";
 
@@ -376,7 +381,7 @@ internal static partial class Secrets
     private static partial Regex EndsAsProgram();
 
     [GeneratedRegex(
-        NamedSecret + "|" + SecretAfterSpace + "|" + SecretAfterName + "|" + SecretSection + "|" + SecretManifest
+        SecretByWord + "|" + SecretAfterSpace + "|" + SecretManifest
         + "|" + PasswordOfAddress + "|" + SecretOfQuery + "|" + KnownCredential + "|" + MarkedToken,
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture)]
     private static partial Regex SecretContent();
