@@ -151,8 +151,8 @@ public sealed class PlantedSecretTests : IAsyncDisposable
             .Select(type => type.FullName!.Split('+')[0].Split('.')[^1]);
         Assert.Equal(
             [
-                "DifferenceTable", "ExportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey", "PageRuns", "PageServices",
-                "PastKey", "UndoNote", "UnsavedRows", "ValueEndpoint",
+                "CompareForm", "DifferenceTable", "ExportForm", "KeyCopyDialog", "KeyHistory", "KeyPanel", "LiveComponent", "NewKey", "PageRuns",
+                "PageServices", "PastKey", "UndoNote", "UnsavedRows", "ValueEndpoint",
             ],
             callers.Distinct().Order(StringComparer.Ordinal));
     }

@@ -205,7 +205,7 @@ public sealed class SecretPortTests : IDisposable
         X509Certificate2 last = issued.Current.TargetCertificate;
         foreach ((int hours, bool isRenewed) in new[] { (23, false), (1, true), (23, false), (5000, true), (-4000, true), (1, false) })
         {
-            clock.Advance(TimeSpan.FromHours(hours));
+            clock.AdjustTime(clock.GetUtcNow().AddHours(hours));
             X509Certificate2 current = issued.Current.TargetCertificate;
             Assert.Equal(isRenewed, current.SerialNumber != last.SerialNumber);
             Assert.InRange(clock.GetUtcNow(), new DateTimeOffset(current.NotBefore).AddHours(23), new DateTimeOffset(current.NotAfter).AddHours(-23));
