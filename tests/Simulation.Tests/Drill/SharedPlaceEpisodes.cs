@@ -124,11 +124,15 @@ internal sealed class SharedPlaceEpisodes(DrillWorld world, DrillChecks checks, 
             DrillChecks.Fail($"doctor hides chain {hidden.Name}");
         }
 
-        bool[] offers = [.. plan.Options.Select(option => isOfProduction(RestoreCall.Parse(option.Kept.RestoreArguments)))];
+        RestoreCall[] calls = [.. plan.Options.Select(option => RestoreCall.Parse(option.Kept.RestoreArguments))];
+        bool[] offers = [.. calls.Select(isOfProduction)];
+
+        // An older full backup of the other cluster has writes that production lacks. doctor asks about it, and 'latest' does not.
+        bool asksOnlyAboutFiles = plan.Kind == PlanKind.Choice && offers[0] && calls[1..].All(call => call.File is not null);
 
         // 'latest' chooses before it reads the files, so it may also ask about the end of a chain that doctor finds unusable.
         bool agrees = isChosen
-            ? plan is { Kind: PlanKind.Step, IfUnusable.Count: 0 }
+            ? plan.IfUnusable.Count == 0 && (plan.Kind == PlanKind.Step || asksOnlyAboutFiles)
             : plan.Kind == PlanKind.Choice || tool.ReadCopies(revisions: []).Faults.Count > 0;
         if (!offers.Contains(true) || !agrees)
         {

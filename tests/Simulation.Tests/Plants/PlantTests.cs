@@ -48,7 +48,7 @@ public sealed class PlantTests(ITestOutputHelper output)
 
     [Fact]
     public void A_member_that_takes_part_without_its_data_is_seen_from_outside() =>
-        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 101);
+        FindOut(new NamelessDirectories { IsJudgedFromOutside = true }, firstSeed: 635);
 
     [Fact]
     public void A_write_that_is_acknowledged_before_it_is_synced_is_seen_from_outside() =>

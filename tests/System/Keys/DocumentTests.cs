@@ -136,7 +136,7 @@ public sealed class DocumentTests
         Assert.True(calls > 40, $"{calls} calls are described");
     }
 
-    /// <summary>The request that the Swagger page makes of an example. It encodes the slashes of a key.</summary>
+    /// <summary>The request that the Swagger page makes of an example. It encodes the slashes of a key, and sends no optional file.</summary>
     private static (string Target, byte[]? Body) ExampleOf(string path, JsonElement operation)
     {
         List<string> query = [];
@@ -157,7 +157,7 @@ public sealed class DocumentTests
                 query.Add($"{name}={value}");
             }
         }
-        byte[]? body = operation.TryGetProperty("requestBody", out JsonElement request)
+        byte[]? body = operation.TryGetProperty("requestBody", out JsonElement request) && request.TryGetProperty("required", out _)
             ? System.Text.Encoding.UTF8.GetBytes(request.GetProperty("content").EnumerateObject().First().Value.GetProperty("example").ToString())
             : null;
         return (query.Count > 0 ? $"{path}?{string.Join('&', query)}" : path, body);

@@ -229,6 +229,9 @@ internal static class Complaints
         "net::ERR_CONTENT_LENGTH_MISMATCH",
         "net::ERR_INCOMPLETE_CHUNKED_ENCODING",
         "/_framework/blazor.web.js",
+
+        // A node that stops answers 503 to a page that reconnects.
+        "/_blazor/negotiate",
     ];
 
     /// <summary>Messages that are always errors of the page.</summary>

@@ -52,7 +52,8 @@ public sealed class MoveTargetTests(ChromiumFixture chromium) : ClusterTest
     [Fact]
     public async Task A_page_that_removes_its_own_member_before_it_knows_another_one_links_to_the_result()
     {
-        ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 2 });
+        // Otherwise the removal is refused until the members have been connected for some seconds.
+        ServerCluster cluster = await StartAsync(new ClusterOptions { Size = 2, Flags = ["--strict-reconfig-check=false"] });
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember own = cluster.Members.Single(member => member != leader);
         await using Window window = await chromium.OpenAsync(new Uri(own.Ports.ClientUrl));

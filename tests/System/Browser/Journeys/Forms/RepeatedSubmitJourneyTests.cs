@@ -29,7 +29,7 @@ public sealed class RepeatedSubmitJourneyTests(ChromiumFixture chromium)
         ILocator seconds = page.Locator("input[name=ttl]");
         await seconds.FillAsync("soon");
         await EnterTwiceAsync(seconds);
-        await Expect(page.Locator(".plan__form")).ToContainTextAsync("Enter a whole number of seconds.");
+        await Expect(page.Locator(".plan__form")).ToContainTextAsync("Enter a whole number of seconds above 0.");
 
         // The form stays for a round trip after the lease is granted.
         await seconds.FillAsync("600");
