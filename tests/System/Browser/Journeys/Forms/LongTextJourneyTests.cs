@@ -81,17 +81,16 @@ public sealed class LongTextJourneyTests(ChromiumFixture chromium) : ClusterTest
         await tab.EditAsync("app", "old");
         await tab.Value.FillAsync("earlier");
         await Expect(tab.Page.Locator(".draft-changes")).ToContainTextAsync("earlier");
-        string text = Large[..300_000];
 
         using (await UseUpMemoryAsync(node))
         {
-            await SetAsync(tab.Value, text);
+            await SetAsync(tab.Value, Large);
             await ExpectRefusedSavesAsync(tab, "no memory for so long a text");
         }
 
         await UntilReleasedAsync(node);
         await tab.Button("Save").ClickAsync();
-        await Eventually.TrueAsync("the saved text", async () => await tab.StoredAsync("app") == text);
+        await Eventually.TrueAsync("the saved text", async () => await tab.StoredAsync("app") == Large);
     }
 
     [Fact]
@@ -188,7 +187,9 @@ public sealed class LongTextJourneyTests(ChromiumFixture chromium) : ClusterTest
         }
     }
 
-    /// <summary>Begins ever shorter texts at the browser's address, until next to nothing is left of that caller's half.</summary>
+    /// <summary>
+    /// Begins ever shorter texts at the browser's address. Up to 5 MB of that caller's half stay free, since a text needs more while it arrives.
+    /// </summary>
     private static async Task<Connections> UseUpMemoryAsync(RealNode node)
     {
         Connections held = [];
