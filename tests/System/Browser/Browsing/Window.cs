@@ -230,8 +230,8 @@ internal static class Complaints
         "net::ERR_INCOMPLETE_CHUNKED_ENCODING",
         "/_framework/blazor.web.js",
 
-        // A node that stops answers 503 to a page that reconnects.
-        "/_blazor/negotiate",
+        // A node that stops answers 503 or 404 to a page that reconnects or polls.
+        "/_blazor",
     ];
 
     /// <summary>Messages that are always errors of the page.</summary>
