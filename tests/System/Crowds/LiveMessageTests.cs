@@ -145,7 +145,9 @@ public sealed class LiveMessageTests : ClusterTest
         Uri node = new(member.Ports.ClientUrl);
         foreach (Case message in Cases())
         {
-            Assert.Equal((message.Name, message.Outcome), (message.Name, await SendAsync(node, message)));
+            // These clients answer no call of a script, so Blazor keeps their circuits for a minute. A long text is refused meanwhile.
+            await Eventually.TrueAsync(
+                $"{message.Name} to be {message.Outcome}", async () => await SendAsync(node, message) == message.Outcome, 3 * Patience.Long);
             await Task.WhenAll(Enumerable.Range(0, size).Select(_ => SendInCrowdAsync(node, message)));
             Assert.True(member.IsRunning, $"The node has ended after {message.Name}.");
             await MemberMetrics.UntilAsync(member, MemberMetrics.Used("connections"), static bytes => bytes < ConnectionGuard.PageBytes);
