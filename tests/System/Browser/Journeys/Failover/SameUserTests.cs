@@ -104,8 +104,9 @@ public sealed class SameUserTests(ChromiumFixture chromium) : ClusterTest
         await using Window window = await SignInAsAnnAsync(cluster, new Uri(first.Ports.ClientUrl));
         IPage page = window.Page;
 
+        // A killed member may forget that the change of authentication was committed. Its port then waits for a quorum.
         await second.KillAsync();
-        await first.KillAsync();
+        await first.TerminateAsync();
         await Expect(page.Locator("#connection")).ToBeVisibleAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Sign out" }).ClickAsync();
         await Expect(page.Locator("#input-note")).ToContainTextAsync("You are still signed in");
