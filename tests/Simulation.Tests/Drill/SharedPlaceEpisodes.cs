@@ -128,7 +128,8 @@ internal sealed class SharedPlaceEpisodes(DrillWorld world, DrillChecks checks, 
         bool[] offers = [.. calls.Select(isOfProduction)];
 
         // An older full backup of the other cluster has writes that production lacks. doctor asks about it, and 'latest' does not.
-        bool asksOnlyAboutFiles = plan.Kind == PlanKind.Choice && offers[0] && calls[1..].All(call => call.File is not null);
+        bool asksOnlyAboutFiles = plan.Kind == PlanKind.Choice && offers[0] && calls[1..].All(call => call.File is not null)
+            && plan.Options.Skip(1).All(option => option.Kept.Summary.Revision < plan.Options[0].Kept.Summary.Revision);
 
         // 'latest' chooses before it reads the files, so it may also ask about the end of a chain that doctor finds unusable.
         bool agrees = isChosen

@@ -15,6 +15,8 @@ public sealed class LiveMessageTests : ClusterTest
     /// <summary>With the other arguments, this nearly fills a message.</summary>
     private const int DenseBytes = 32_000;
 
+    private const int LargeCrowd = 200;
+    private const string LongestText = "the longest text";
     private const string Event = "BeginInvokeDotNetFromJS";
     private const string Origin = "http://localhost/";
 
@@ -44,7 +46,7 @@ public sealed class LiveMessageTests : ClusterTest
     public Task A_small_crowd_sends_the_densest_message_of_each_method() => CrowdAsync(size: 8);
 
     [Fact]
-    public Task A_large_crowd_sends_the_densest_message_of_each_method() => CrowdAsync(size: 200);
+    public Task A_large_crowd_sends_the_densest_message_of_each_method() => CrowdAsync(LargeCrowd);
 
     [Fact]
     public async Task A_small_crowd_of_one_user_leaves_negotiations_for_another_at_its_address()
@@ -101,7 +103,7 @@ public sealed class LiveMessageTests : ClusterTest
         byte[] tooLong = LiveConnection.Call("StartCircuit", [Origin, Origin, RecordsOf(33_000), ""]);
         yield return new Case("a message beyond the limit", tooLong, LiveConnection.Closed);
         yield return InPieces("dense JSON", RecordsOf(8_000_000), LiveConnection.Refused);
-        yield return InPieces("the longest text", $"[{{}},\"{new string('x', LongText.MaxJsonBytes - 7)}\"]", LiveConnection.Handled);
+        yield return InPieces(LongestText, $"[{{}},\"{new string('x', LongText.MaxJsonBytes - 7)}\"]", LiveConnection.Handled);
 
         byte[] start = LiveConnection.Call("StartCircuit", [Origin, "", "[]", ""]);
         byte[] address = LiveConnection.Pieces(AddressOf(LongText.MaxAddressBytes));
@@ -145,9 +147,15 @@ public sealed class LiveMessageTests : ClusterTest
         Uri node = new(member.Ports.ClientUrl);
         foreach (Case message in Cases())
         {
-            // These clients answer no call of a script, so Blazor keeps their circuits for a minute. A long text is refused meanwhile.
-            await Eventually.TrueAsync(
-                $"{message.Name} to be {message.Outcome}", async () => await SendAsync(node, message) == message.Outcome, 3 * Patience.Long);
+            string outcome = await SendAsync(node, message);
+            if (size == LargeCrowd && message.Name == LongestText && outcome == LiveConnection.Refused)
+            {
+                // These clients answer no call of a script, so Blazor keeps their circuits for a minute.
+                await Eventually.TrueAsync(
+                    "room for the text", async () => (outcome = await SendAsync(node, message)) != LiveConnection.Refused, 3 * Patience.Long);
+            }
+
+            Assert.Equal((message.Name, message.Outcome), (message.Name, outcome));
             await Task.WhenAll(Enumerable.Range(0, size).Select(_ => SendInCrowdAsync(node, message)));
             Assert.True(member.IsRunning, $"The node has ended after {message.Name}.");
             await MemberMetrics.UntilAsync(member, MemberMetrics.Used("connections"), static bytes => bytes < ConnectionGuard.PageBytes);

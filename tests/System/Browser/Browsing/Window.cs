@@ -229,9 +229,6 @@ internal static class Complaints
         "net::ERR_CONTENT_LENGTH_MISMATCH",
         "net::ERR_INCOMPLETE_CHUNKED_ENCODING",
         "/_framework/blazor.web.js",
-
-        // A node that stops answers 503 or 404 to a page that reconnects or polls.
-        "/_blazor",
     ];
 
     /// <summary>Messages that are always errors of the page.</summary>

@@ -57,7 +57,9 @@ public sealed class MoveTargetTests(ChromiumFixture chromium) : ClusterTest
         ClusterMember leader = await cluster.LeaderAsync();
         ClusterMember own = cluster.Members.Single(member => member != leader);
         await using Window window = await chromium.OpenAsync(new Uri(own.Ports.ClientUrl));
-        window.Expect(Complaints.NodeGone);
+
+        // This page polls, and a node that stops refuses its polls.
+        window.Expect([.. Complaints.NodeGone, "status of 503", "status of 404"]);
         IPage page = window.Page;
         await page.RouteAsync("**/ui/cluster*", ForgetMembersAsync, new() { Times = 1 });
         await window.GoAsync($"/ui/cluster?do=remove&member={own.Id:x}");
