@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using WebEtcd.Node.Api.Rest;
+using WebEtcd.Node.ClientPort;
 using WebEtcd.Node.Tests.Runs;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Protos;
@@ -34,7 +35,12 @@ public sealed class SyncHost : IAsyncLifetime
         Bench = new RunBench(Node, await Node.LoginAsync("root", "rpw"));
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            // Earlier tests can make a backup larger than Kestrel's default limit of a body, which a node lifts.
+            ClientPortExtensions.ApplyLimits(kestrel, new ClientPortOptions());
+            kestrel.Listen(IPAddress.Loopback, 0);
+        });
         builder.Services.AddRestApiOf(Node).AddSingleton(Bench.Service);
         _app = builder.Build();
         _app.UseUndecodedPaths();

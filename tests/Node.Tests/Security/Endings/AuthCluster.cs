@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using WebEtcd.Node.Hosting;
 using WebEtcd.Node.Services;
+using WebEtcd.Peers;
 using WebEtcd.Raft;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Protos.Tables;
@@ -43,8 +44,11 @@ internal sealed class AuthCluster(AuthNode[] members) : IAsyncDisposable
     {
         await CatchUpAsync();
         ConsensusParts leader = Leader.Runtime.Consensus;
-        ulong leaderId = Leader.Runtime.Identity.MemberId;
-        follower.Runtime.Peers.Transport.SetBlocked(leaderId, inbound: true, outbound: true);
+        IPeerTransport links = Leader.Runtime.Peers.Transport;
+        ulong followerId = follower.Runtime.Identity.MemberId;
+
+        // The cut is at the sender: a slow follower could read the entries from its socket after a cut of its own has ended.
+        links.SetBlocked(followerId, inbound: true, outbound: true);
         await change();
 
         // The leader does the same when its log is beyond its share of memory.
@@ -56,7 +60,7 @@ internal sealed class AuthCluster(AuthNode[] members) : IAsyncDisposable
         });
         await dropped.Task.Soon();
         Task installed = follower.Runtime.Tokens.Cleared;
-        follower.Runtime.Peers.Transport.SetBlocked(leaderId, inbound: false, outbound: false);
+        links.SetBlocked(followerId, inbound: false, outbound: false);
         await installed.Soon();
         await CatchUpAsync();
     }
