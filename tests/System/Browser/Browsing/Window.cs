@@ -217,7 +217,7 @@ internal static class Complaints
     /// </summary>
     public const string Stalled = "Server timeout elapsed without receiving a message from the server";
 
-    /// <summary>The node stopped, does not respond, or is missing. The script of the connection has several messages for this.</summary>
+    /// <summary>The node stops, does not respond, or is missing. The script of the connection has several messages for this.</summary>
     public static readonly string[] NodeGone =
     [
         "net::ERR_CONNECTION_REFUSED",
@@ -228,6 +228,7 @@ internal static class Complaints
         "net::ERR_EMPTY_RESPONSE",
         "net::ERR_CONTENT_LENGTH_MISMATCH",
         "net::ERR_INCOMPLETE_CHUNKED_ENCODING",
+        "the server responded with a status of 503",
         "/_framework/blazor.web.js",
     ];
 

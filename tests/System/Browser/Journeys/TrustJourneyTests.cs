@@ -29,7 +29,7 @@ public sealed class TrustJourneyTests(ChromiumFixture chromium) : IAsyncDisposab
     public async Task The_dashboard_opens_through_a_renewal_a_death_and_a_restart_until_its_authority_is_replaced()
     {
         await using Window window = await TrustAndOpenAsync();
-        window.Expect([.. Complaints.NodeGone, "net::ERR_CERT_AUTHORITY_INVALID", "status of 503"]);
+        window.Expect([.. Complaints.NodeGone, "net::ERR_CERT_AUTHORITY_INVALID"]);
         IPage page = window.Page;
         await File.WriteAllTextAsync($"{Secrets}/root.password", ClusterUsers.Password);
         TlsNode[] nodes = [Launch(0), Launch(1), Launch(2)];

@@ -24,7 +24,7 @@ public sealed class MoveTargetTests(ChromiumFixture chromium) : ClusterTest
         }
 
         await using Window window = await chromium.OpenAsync(new Uri(first.Ports.ClientUrl));
-        window.Expect([.. Complaints.NodeGone, "status of 503"]);
+        window.Expect(Complaints.NodeGone);
         IPage page = window.Page;
 
         // The flag of a machine that has only a loopback interface.
@@ -59,7 +59,7 @@ public sealed class MoveTargetTests(ChromiumFixture chromium) : ClusterTest
         await using Window window = await chromium.OpenAsync(new Uri(own.Ports.ClientUrl));
 
         // This page polls, and a node that stops refuses its polls.
-        window.Expect([.. Complaints.NodeGone, "status of 503", "status of 404", "Connection stopped."]);
+        window.Expect([.. Complaints.NodeGone, "status of 404", "Connection stopped."]);
         IPage page = window.Page;
         await page.RouteAsync("**/ui/cluster*", ForgetMembersAsync, new() { Times = 1 });
         await window.GoAsync($"/ui/cluster?do=remove&member={own.Id:x}");

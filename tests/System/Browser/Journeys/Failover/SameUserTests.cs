@@ -136,7 +136,7 @@ public sealed class SameUserTests(ChromiumFixture chromium) : ClusterTest
         await ClusterUsers.ChangeAsync(first, "user/add", new { name = "ann", password = ClusterUsers.Password });
         await ClusterUsers.ChangeAsync(first, "user/grant", new { user = "ann", role = "root" });
         Window window = await chromium.OpenAsync(origin);
-        window.Expect([.. Complaints.NodeGone, "status of 401", "status of 503"]);
+        window.Expect([.. Complaints.NodeGone, "status of 401"]);
         await window.Page.AddInitScriptAsync(ClusterUsers.NoteTicket);
         await window.Page.GotoAsync(NewKey);
         await ClusterUsers.SignInAsync(window.Page, "ann");

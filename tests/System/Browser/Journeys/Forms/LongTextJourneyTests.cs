@@ -217,7 +217,7 @@ public sealed class LongTextJourneyTests(ChromiumFixture chromium) : ClusterTest
         }
 
         Window window = await chromium.OpenAsync(new Uri(member.Ports.ClientUrl));
-        window.Expect([.. Complaints.NodeGone, "status of 503"]);
+        window.Expect(Complaints.NodeGone);
         await window.GoAsync("/ui/keys?key=large");
         await window.Page.GetByRole(AriaRole.Button, new() { Name = "Edit", Exact = true }).ClickAsync();
         await Expect(window.Page.Locator(Editor)).ToBeFocusedAsync();
