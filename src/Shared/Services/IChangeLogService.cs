@@ -72,6 +72,9 @@ public sealed record ChangesQuery(ReadOnlyMemory<byte> Prefix, int Limit)
     /// <summary>Only the changes of each key's newest revision. The other filters apply to those.</summary>
     public bool OnlyNewestOfKeys { get; init; }
 
+    /// <summary>A page has only this many of the last matches of each revision; 0 for all. Only for a small <see cref="Limit"/>.</summary>
+    public int MaxPerRevision { get; init; }
+
     /// <summary><see cref="ChangeListPage.Next"/> of the previous page; null for the newest changes.</summary>
     public ChangePlace? Before { get; init; }
 

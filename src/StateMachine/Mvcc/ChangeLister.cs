@@ -28,7 +28,7 @@ internal sealed class ChangeLister(MvccStore store)
 
         long current = store.CurrentRevision;
         (long first, long last) = FindRevisionRange(query, current);
-        var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last);
+        var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last, query.MaxPerRevision);
         var selector = new ChangeSelector(store, query, newest);
         var leaves = new NewestLeaves(store, Math.Min(last, query.Before?.Revision ?? last));
         foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? LastKeysOf(query, current) ?? KeysOf(query)).Intervals)
@@ -294,46 +294,6 @@ internal sealed class ChangeLister(MvccStore store)
 
         // The index has the creation revision only for the time since the last deletion.
         return state.IsLive && state.Created < change.Main ? ChangeKind.Updated : null;
-    }
-}
-
-/// <summary>Keeps the newest of many changes that are added in any order.</summary>
-/// <param name="before">Only changes before this place are collected.</param>
-internal sealed class NewestChanges(int capacity, ChangePlace before, long firstRevision, long lastRevision)
-{
-    public static readonly Comparison<FoundChange> NewestFirst = static (left, right) => right.Place.CompareTo(left.Place);
-
-    private readonly PriorityQueue<FoundChange, ChangePlace> _found = new();
-    private ChangePlace _lowestPlace = new(firstRevision, -1);
-
-    /// <summary>Changes before this revision are not needed. Increases when newer changes are added.</summary>
-    public long FirstRevision => _lowestPlace.Revision;
-
-    public bool IsNeeded(ChangePlace place) => place.Revision <= lastRevision && place < before && place > _lowestPlace;
-
-    public void Add(in FoundChange change)
-    {
-        if (_found.Count < capacity)
-        {
-            _found.Enqueue(change, change.Place);
-        }
-        else
-        {
-            _found.EnqueueDequeue(change, change.Place);
-        }
-
-        if (_found.Count == capacity)
-        {
-            _lowestPlace = _found.Peek().Place;
-        }
-    }
-
-    /// <summary>The kept changes, newest first.</summary>
-    public List<FoundChange> SortNewestFirst()
-    {
-        List<FoundChange> changes = [.. _found.UnorderedItems.Select(static item => item.Element)];
-        changes.Sort(NewestFirst);
-        return changes;
     }
 }
 

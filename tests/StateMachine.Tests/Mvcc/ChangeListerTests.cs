@@ -88,6 +88,29 @@ public sealed class ChangeListerTests
         Assert.Equal(["3.2 create z"], Texts(List(new ChangesQuery("z"u8.ToArray(), 10))));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(4)]
+    public void A_page_can_have_only_the_last_matches_of_each_revision(int maxPerRevision)
+    {
+        var random = new Random(maxPerRevision);
+        for (int revision = 0; revision < 40; revision++)
+        {
+            IEnumerable<int> keys = Enumerable.Range(0, 2000).OrderBy(_ => random.Next()).Take(random.GetItems([1, 3, 4, 5, 100], 1)[0]);
+            _machine.Txn(TestMachine.Ops([.. keys.Select(key => TestMachine.Op(TestMachine.PutOf($"k{key}")))]));
+        }
+
+        ChangesQuery all = new(default, ChangesQuery.MaxLimit);
+        foreach (ChangesQuery query in (ChangesQuery[])[all, all with { OnlyNewestOfKeys = true, Contains = "1"u8.ToArray() }])
+        {
+            string[] expected = Texts([.. List(query).GroupBy(change => change.Place.Revision).SelectMany(group => group.Take(maxPerRevision))]);
+            for (int limit = 1; limit <= expected.Length + 1; limit++)
+            {
+                Assert.Equal(expected.Take(limit), Texts(List(query with { Limit = limit, MaxPerRevision = maxPerRevision })));
+            }
+        }
+    }
+
     [Fact]
     public void A_compaction_keeps_only_the_changes_that_made_the_current_values()
     {

@@ -54,7 +54,9 @@ public sealed class FakeChangeLogService(FakeStore store) : IChangeLogService
                 .GroupBy(item => item.Kv.ModRevision)
                 .SelectMany(group => group.Select((item, place) => Of(item, place) with { IsAlone = query.DetectsTransactions && group.Count() == 1 }))
                 .Where(change => change.Key.Span.StartsWith(query.Prefix.Span) && change.Key.Span.IndexOf(query.Contains.Span) >= 0 && Fits(change, query))
-                .OrderByDescending(change => change.Place)];
+                .OrderByDescending(change => change.Place)
+                .GroupBy(change => change.Place.Revision)
+                .SelectMany(revision => query.MaxPerRevision > 0 ? revision.Take(query.MaxPerRevision) : revision)];
             RecordedChange[] page = [.. all.Take(query.Limit)];
             long firstOfPeriod = query.SinceMs is { } since ? (long)Math.Ceiling((since - Begin.ToUnixTimeMilliseconds()) / 60_000.0) : 0;
             ChangePlace? next = all.Length > page.Length ? page[^1].Place : null;

@@ -19,6 +19,9 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
 
     private const int MaxRows = 6;
 
+    /// <summary>Enough keys of a revision to tell whether it is one row.</summary>
+    private const int KeysPerRow = MaxRowsOfRevision + 1;
+
     /// <summary>More than the rows that <see cref="ReloadPace"/> calls calm, so that a flood is noticed.</summary>
     private const int ChangesPerRead = 12;
 
@@ -89,24 +92,21 @@ internal sealed class RecentReader(IChangeLogService changes, ValueHistory value
         return [.. Group(others).Take(ChangesPerRead).SelectMany(row => row.Take(ChangesPerRead))];
     }
 
-    /// <summary>Reads the last change of enough keys for the rows. A row can stand for any number of keys, so the rest of them is skipped.</summary>
+    /// <summary>Reads the last change of enough keys for the rows. Only a bulk operation needs a further read, which skips its other revisions.</summary>
     private async Task<List<RecordedChange>> ListKeysAsync(ChangesQuery query, CallContext call)
     {
         List<RecordedChange> found = [];
-        ChangesQuery? next = query with { OnlyNewestOfKeys = true };
+        ChangesQuery? next = query with { OnlyNewestOfKeys = true, MaxPerRevision = KeysPerRow, Limit = MaxRows * KeysPerRow };
         for (int reads = 0; next is not null && reads < MaxRows && Group(found).Length < MaxRows; reads++)
         {
             ChangeListPage page = await changes.ListAsync(next, call);
             found.AddRange(page.Changes);
             next = page is { Next: { } place, Changes: [.., var oldest] }
-                ? next with { Before = place, ToRevision = RunMark.Of(oldest.Origin)?.Revision ?? RevisionBefore(oldest) }
+                ? next with { Before = place, ToRevision = RunMark.Of(oldest.Origin)?.Revision ?? 0 }
                 : null;
         }
 
         return found;
-
-        long RevisionBefore(RecordedChange oldest) =>
-            found.Count(change => change.Place.Revision == oldest.Place.Revision) > MaxRowsOfRevision ? oldest.Place.Revision - 1 : 0;
     }
 
     /// <summary>Returns the changes of each row, in the order of their first ones.</summary>

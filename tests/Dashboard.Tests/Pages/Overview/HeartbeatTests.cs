@@ -99,8 +99,8 @@ public sealed class HeartbeatTests : IAsyncDisposable
     [InlineData(3, 0, "app/2|app/1|app/0|config", "last")]
     [InlineData(4, 0, "4 keys in app/|config", "last")]
     [InlineData(11, 0, "11 keys in app/|config", "last")]
-    [InlineData(11, 1, "later|many keys, such as app/10|config", "last keys keys")]
-    [InlineData(300, 0, "many keys, such as app/299|config", "last keys keys")]
+    [InlineData(11, 1, "later|many keys, such as app/10|config", "last keys")]
+    [InlineData(300, 0, "many keys, such as app/299|config", "last keys")]
     public void A_revision_with_more_than_three_keys_is_one_row(int keys, int laterPuts, string rows, string reads)
     {
         _context.Store.Put("config", "v");
@@ -111,6 +111,22 @@ public sealed class HeartbeatTests : IAsyncDisposable
         Assert.Equal(rows, string.Join('|', card.WaitForElements(".recent__key").Select(key => key.TextContent)));
         Assert.Equal(reads, _changes.TakeReads());
         Assert.Equal(keys > 3, card.FindAll("a[href='ui/changes?since=3&until=3']").Count == 1);
+    }
+
+    [Theory]
+    [InlineData(0, "last keys")]
+    [InlineData(1, "last others")]
+    public async Task One_search_finds_the_rows_of_six_large_revisions(int busyKeys, string reads)
+    {
+        foreach (char folder in "abcdefg")
+        {
+            _context.Store.Write(revision => [.. PutsOf([.. Enumerable.Range(0, 20).Select(i => $"{folder}/{i}")], revision)]);
+        }
+
+        Beat(busyKeys);
+
+        Assert.Equal("g/19 f/19 e/19 d/19 c/19 b/19" + (busyKeys > 0 ? " +" : ""), await ReadAsync());
+        Assert.Equal(reads, _changes.TakeReads());
     }
 
     [Theory]
