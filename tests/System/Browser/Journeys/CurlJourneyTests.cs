@@ -120,6 +120,9 @@ public sealed class CurlJourneyTests(ChromiumFixture chromium)
         IPage page = window.Page;
         await window.ShowAsync($"ui/keys?prefix={InQuery}");
         await page.GetByRole(AriaRole.Link, new() { Name = "Watch folder" }).ClickAsync();
+
+        // The Keys page has a curl button too.
+        await Expect(page.Locator("main h1")).ToHaveTextAsync("Changes and Watch");
         JsonNode[] puts = await curl.FollowAsync("live stream", 1, () => WriteAsync(("/other/new", "1"), (Folder + "new", "$2")));
         Assert.Equal([(Folder + "new", "$2")], puts.Select(put => ((string)put["key"]!, (string)put["value"]!)));
         await Expect(page.Locator(".change__key .mono").First).ToHaveTextAsync(Folder + "new");
