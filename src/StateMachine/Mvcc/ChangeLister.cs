@@ -27,26 +27,12 @@ internal sealed class ChangeLister(MvccStore store)
         }
 
         long current = store.CurrentRevision;
-        (long first, long last) = FindRevisionRange(query, current);
-        var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last, query.MaxPerRevision);
-        var selector = new ChangeSelector(store, query, newest);
-        var leaves = new NewestLeaves(store, Math.Min(last, query.Before?.Revision ?? last));
-        foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in (readable ?? LastKeysOf(query, current) ?? KeysOf(query)).Intervals)
-        {
-            ReadOnlyMemory<byte> firstKey = begin.Span.SequenceCompareTo(query.FirstKey.Span) < 0 ? query.FirstKey : begin;
-            leaves.Add(new IndexRange(firstKey.ToArray(), EarlierEnd(end, query.EndKey)?.ToArray()));
-        }
-
         BusyKeys busy = query.ExcludesBusyKeys || query.DetectsBusyKeys ? BusyKeys.At(current, store.Origins) : BusyKeys.None;
-        List<FoundChange> batch = [];
-        while (leaves.TryTake(selector.FirstRevision, out IndexRange range))
-        {
-            Collect(range, query, busy, selector, batch);
-        }
+        List<FoundChange> found = (readable is null ? SearchLastKeys(query, current, busy) : null)
+            ?? Search(query, readable ?? KeysOf(query), current, busy);
 
         // Read after the search, because a compaction meanwhile may have removed changes.
         long compacted = Math.Max(0, store.CompactedRevision);
-        List<FoundChange> found = selector.Finish();
         ChangePlace? next = found.Count > query.Limit ? found[query.Limit - 1].Place : null;
         return new ChangeListPage(Describe(found.Take(query.Limit), query), next, compacted, current)
         {
@@ -54,6 +40,44 @@ internal sealed class ChangeLister(MvccStore store)
             ReachesCompacted = ReachesCompacted(query, compacted),
             HasHiddenChanges = query is { DetectsHiddenChanges: true, Prefix.IsEmpty: true } && readable is not null && HasChangesOutside(readable, query),
         };
+    }
+
+    /// <summary>Returns one change more than the page has, if there are that many.</summary>
+    private List<FoundChange> Search(ChangesQuery query, IntervalSet keys, long current, BusyKeys busy)
+    {
+        (long first, long last) = FindRevisionRange(query, current);
+        var newest = new NewestChanges(query.Limit + 1, query.Before ?? new ChangePlace(last + 1, 0), first, last, query.MaxPerRevision);
+        var selector = new ChangeSelector(store, query, newest);
+        var leaves = new NewestLeaves(store, Math.Min(last, query.Before?.Revision ?? last));
+        foreach ((ReadOnlyMemory<byte> begin, ReadOnlyMemory<byte>? end) in keys.Intervals)
+        {
+            ReadOnlyMemory<byte> firstKey = begin.Span.SequenceCompareTo(query.FirstKey.Span) < 0 ? query.FirstKey : begin;
+            leaves.Add(new IndexRange(firstKey.ToArray(), EarlierEnd(end, query.EndKey)?.ToArray()));
+        }
+
+        List<FoundChange> batch = [];
+        while (leaves.TryTake(selector.FirstRevision, out IndexRange range))
+        {
+            Collect(range, query, busy, selector, batch);
+        }
+
+        return selector.Finish();
+    }
+
+    /// <summary>
+    /// Answers the Overview's queries from the keys of the last records. Returns null unless each of those records is a match,
+    /// because another key may then belong on the page.
+    /// </summary>
+    internal List<FoundChange>? SearchLastKeys(ChangesQuery query, long current, BusyKeys busy)
+    {
+        bool isOfOverview = query with { OnlyNewestOfKeys = false, MaxPerRevision = 0 } == new ChangesQuery(default, query.Limit) { DetectsBusyKeys = true };
+        if (!isOfOverview || LastChangedKeys.Find(store, current, query.Limit + 1, query.MaxPerRevision) is not { } last)
+        {
+            return null;
+        }
+
+        List<FoundChange> found = Search(query, last.Keys, current, busy);
+        return found.Select(change => new Revision(change.Place.Revision, change.Place.Ordinal)).SequenceEqual(last.Records) ? found : null;
     }
 
     /// <summary>A compaction also drops the times of revisions, so only a known earlier revision proves where a period begins.</summary>
@@ -120,10 +144,6 @@ internal sealed class ChangeLister(MvccStore store)
     /// <summary>A compaction may have deleted the other records of the revision, so it is checked after the read.</summary>
     private bool IsAlone(ChangePlace place) =>
         place.Ordinal == 0 && !store.Store.TryRead(new Revision(place.Revision, 1), out _) && place.Revision > store.CompactedRevision;
-
-    /// <summary>Only for the Overview's query, which has no filter and no next page: a compaction meanwhile can end its list too early.</summary>
-    private IntervalSet? LastKeysOf(ChangesQuery query, long current) =>
-        query == new ChangesQuery(default, query.Limit) { DetectsBusyKeys = true } ? LastChangedKeys.Find(store, current, query.Limit + 1) : null;
 
     private static IntervalSet KeysOf(ChangesQuery query)
     {

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using WebEtcd.Shared.Services;
 using WebEtcd.StateMachine.Mvcc;
 
@@ -25,11 +26,16 @@ public sealed class LastChangedKeysTests
                 2 => () => _machine.Delete("k1", "k3"),
                 3 => _machine.Restart,
                 < 8 => () => _machine.Delete(Key()),
-                < 12 => () => _machine.Txn(TestMachine.Ops(TestMachine.Op(TestMachine.PutOf(Key())), TestMachine.Op(TestMachine.PutOf("other")))),
+                < 12 => () => Write([Key(), "other"]),
+                < 18 => () => Write(Enumerable.Range(0, 6).Select(_ => Key()).Distinct()),
                 _ => () => _machine.Put(Key()),
             };
             change();
-            ChangesQuery query = new(random.Next(4) == 0 ? "k1"u8.ToArray() : default(ReadOnlyMemory<byte>), random.Next(1, 13));
+            ChangesQuery query = new(random.Next(4) == 0 ? "k1"u8.ToArray() : default(ReadOnlyMemory<byte>), random.Next(1, 13))
+            {
+                OnlyNewestOfKeys = random.Next(2) == 0,
+                MaxPerRevision = random.Next(3),
+            };
             ChangeListPage expected = _machine.Machine.Browser.ListChanges(query);
             ChangeListPage actual = _machine.Machine.Browser.ListChanges(query with { DetectsBusyKeys = true });
             Assert.Equal(expected.Changes, actual.Changes);
@@ -44,6 +50,37 @@ public sealed class LastChangedKeysTests
     {
         _machine.Put("a", "");
         _machine.Put("b", new string('v', LastChangedKeys.MaxBytes - 2 + excessBytes));
-        Assert.Equal(isFound, LastChangedKeys.Find(_machine.Machine.Kv, _machine.Revision, 2) is not null);
+        Assert.Equal(isFound, LastChangedKeys.Find(_machine.Machine.Kv, _machine.Revision, 2, 0) is not null);
     }
+
+    // Each word is a revision, and each letter a key.
+    [Theory]
+    [InlineData("abc def ghi", 0, true)]
+    [InlineData("abc def ghi", 2, true)]
+    [InlineData("def ghi", 2, false)]
+    [InlineData("abc def ghd", 2, true)]
+    [InlineData("abc def ghe", 2, false)]
+    [InlineData("abc def chi", 2, false)]
+    public void It_answers_only_if_no_later_change_has_replaced_a_record(string revisions, int maxPerRevision, bool answers)
+    {
+        Array.ForEach(revisions.Split(' '), keys => Write(keys.Select(key => $"{key}")));
+        ChangesQuery query = new(default, 4) { DetectsBusyKeys = true, OnlyNewestOfKeys = true, MaxPerRevision = maxPerRevision };
+        Assert.Equal(answers, Answers(query));
+        Assert.False(Answers(query with { DetectsBusyKeys = false }));
+    }
+
+    [Fact]
+    public void A_user_who_may_read_only_some_keys_gets_no_others()
+    {
+        Array.ForEach(["own", "other1", "other2"], key => _machine.Put(key));
+        var readable = new IntervalSet();
+        readable.Add(ByteString.CopyFromUtf8("own"), ByteString.Empty);
+        ChangesQuery query = new(default, 1) { DetectsBusyKeys = true };
+        Assert.True(Answers(query));
+        Assert.Equal("own"u8, Assert.Single(new ChangeLister(_machine.Machine.Kv).List(query, readable).Changes).Key.Span);
+    }
+
+    private bool Answers(ChangesQuery query) => new ChangeLister(_machine.Machine.Kv).SearchLastKeys(query, _machine.Revision, BusyKeys.None) is not null;
+
+    private void Write(IEnumerable<string> keys) => _machine.Txn(TestMachine.Ops([.. keys.Select(key => TestMachine.Op(TestMachine.PutOf(key)))]));
 }

@@ -228,6 +228,8 @@ internal static class Complaints
         "net::ERR_EMPTY_RESPONSE",
         "net::ERR_CONTENT_LENGTH_MISMATCH",
         "net::ERR_INCOMPLETE_CHUNKED_ENCODING",
+
+        // A node that stops or starts slowly gives this answer at every path. A page asks for its own address, /_blazor and /readyz.
         "the server responded with a status of 503",
         "/_framework/blazor.web.js",
     ];
