@@ -57,6 +57,15 @@ internal sealed class JoinRun
         return run;
     }
 
+    /// <summary>A pod replaces its member. Before it has received anything, all voters lose their volumes.</summary>
+    /// <exception cref="JoinFailure">A rule was violated.</exception>
+    public static JoinRun RunWithBlankLearner(int seed)
+    {
+        var run = new JoinRun(seed, JoinScenario.Draw(seed) with { FirstSize = 3, Changes = [], DnsLossPercent = 0 }, new JoinPlant());
+        run.World.RunSeed(seed, nameof(JoinTests), run.LoseVotersOfBlankLearner);
+        return run;
+    }
+
     /// <summary>
     /// Most pods first run alone, as after an installation, and clients may write to one of them. Then each gets the settings of the
     /// cluster. No volume is lost, since the only copy of a write may be on it.
@@ -152,6 +161,31 @@ internal sealed class JoinRun
         }
 
         Resize(size);
+        new Operator(World, Writer).Start();
+        Recover();
+    }
+
+    private void LoseVotersOfBlankLearner()
+    {
+        _set.Start();
+        Writer.Start();
+        new JoinNemesis(World).End();
+        Recover();
+
+        Pod learner = World.Pods[1];
+        World.Mount(learner, new Volume(learner), keepsOld: false);
+        for (long endUs = World.Scheduler.NowUs + PatienceUs; learner.Host.Life is null && World.Scheduler.NowUs < endUs;)
+        {
+            World.RunFor(WorldSettings.Second / 10_000);
+        }
+
+        foreach (Pod voter in World.Pods.Where(pod => pod.Exists && pod != learner))
+        {
+            World.Mount(voter, new Volume(voter), keepsOld: false);
+        }
+
+        // The empty pods must not found a cluster while the learner is a member of the old one.
+        World.RunFor(StageUs);
         new Operator(World, Writer).Start();
         Recover();
     }

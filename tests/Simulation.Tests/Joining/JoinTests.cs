@@ -37,6 +37,11 @@ public sealed class JoinTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait(Gate.Trait, Gate.Only)]
+    public void Empty_pods_wait_for_the_operator_if_only_a_learner_without_entries_is_left() =>
+        Assert.Equal(1, JoinRun.RunWithBlankLearner(seed: 1).World.Checks.Counts.GetValueOrDefault("blank learners given up"));
+
+    [Fact]
     public void Nodes_that_ran_alone_become_one_cluster_and_keep_every_write()
     {
         int[] seeds = [.. SeedRange.Of("WEBETCD_SIM_SEEDS", LongRun.Count(quick: 4, medium: 16, large: 60))];

@@ -32,6 +32,12 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
             return true;
         }
 
+        if (IsBlank(foremost) && world.Pods.Where(HasData).All(pod => IsBlank(pod.Host.Life)))
+        {
+            GiveUpBlankLearners();
+            return true;
+        }
+
         Volume[] voters = [.. foremost.Conf.Voters.Select(world.Checks.VolumeOf).OfType<Volume>()];
         if (voters.All(volume => volume.IsMounted) || 2 * voters.Count(CanVote) > voters.Length)
         {
@@ -55,6 +61,10 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
 
     /// <summary>A member that knows of its removal never votes again, also if only a lost volume knew that too.</summary>
     private static bool CanVote(Volume volume) => volume is { IsMounted: true, KnowsRemoval: false };
+
+    private static bool HasData(Pod pod) => pod.Volume is { IsMounted: true, ClusterId: not 0, KnowsRemoval: false };
+
+    private static bool IsBlank(MemberLife? life) => life?.Runtime.Consensus.Log.LastIndex == 0;
 
     private void GiveUpFounding()
     {
@@ -89,14 +99,29 @@ internal sealed class Operator(JoinWorld world, KeyWriter writer)
         }
 
         if (world.Pods.Any(pod => AdviceOf(pod).Contains("To bootstrap a new cluster instead", StringComparison.Ordinal))
-            && world.Pods.All(pod => pod.Volume is not { IsMounted: true, ClusterId: not 0, KnowsRemoval: false }))
+            && !world.Pods.Any(HasData))
         {
             world.Checks.Count("clusters given up");
-            foreach (Pod pod in world.Pods)
-            {
-                world.Mount(pod, new Volume(pod), keepsOld: false);
-                pod.Detached.Clear();
-            }
+            EmptyAllVolumes();
+        }
+    }
+
+    /// <summary>Only learners are left that have received nothing. The doctor starts no cluster from them, and this operator has no backup.</summary>
+    private void GiveUpBlankLearners()
+    {
+        if (world.Pods.Any(pod => AdviceOf(pod).Contains(RecoverySteps.Doctor, StringComparison.Ordinal)))
+        {
+            world.Checks.Count("blank learners given up");
+            EmptyAllVolumes();
+        }
+    }
+
+    private void EmptyAllVolumes()
+    {
+        foreach (Pod pod in world.Pods)
+        {
+            world.Mount(pod, new Volume(pod), keepsOld: false);
+            pod.Detached.Clear();
         }
     }
 
