@@ -10,7 +10,8 @@ namespace WebEtcd.SystemTests.Differential.Operations;
 /// </summary>
 internal sealed class RequestMaker(Random random)
 {
-    private static readonly string[] Names = ["a", "a/", "a/b", "a/b/c", "a0", "b", "b/c", "c", "key", "key1", "\0", "\u00ff", "z"];
+    /// <summary>At most 12, because etcd sorts more keys with an algorithm that reorders equal ones.</summary>
+    private static readonly string[] Names = ["a", "a/", "a/b", "a/b/c", "a0", "b", "b/c", "c", "key", "key1", "\0", "\u00ff"];
 
     /// <summary>The approximate revision of the stores.</summary>
     public long Revision { get; set; } = 1;
