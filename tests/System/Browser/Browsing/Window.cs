@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Xunit.v3;
 [assembly: WebEtcd.SystemTests.Browser.Browsing.QuietConsole]
@@ -194,7 +195,9 @@ public sealed class Window : IAsyncDisposable
     }
 
     private bool IsExpected(string complaint) =>
-        _expected.Exists(complaint.Contains) || complaint.Contains(Browsing.Complaints.Stalled, StringComparison.Ordinal);
+        _expected.Exists(complaint.Contains)
+        || complaint.Contains(Browsing.Complaints.Stalled, StringComparison.Ordinal)
+        || Browsing.Complaints.FailedProbe.IsMatch(complaint);
 
     private void Complain(string text)
     {
@@ -206,7 +209,7 @@ public sealed class Window : IAsyncDisposable
 }
 
 /// <summary>Console messages of the browser itself, which tests cause on purpose and no script can prevent.</summary>
-internal static class Complaints
+internal static partial class Complaints
 {
     /// <summary>A request for a missing address.</summary>
     public const string NotFound = "the server responded with a status of 404";
@@ -240,6 +243,13 @@ internal static class Complaints
         "There was an error applying batch",
         "There was an unhandled exception on the current circuit",
     ];
+
+    /// <summary>
+    /// A page whose member has no leader asks the members that it cannot reach. On a busy machine a member can lose its leader at any time,
+    /// so no test fails if a stopped member does not answer.
+    /// </summary>
+    [GeneratedRegex(@"^Failed to load resource: net::ERR_CONNECTION_REFUSED \(\S+/(livez|readyz):0:0\)$")]
+    public static partial Regex FailedProbe { get; }
 }
 
 /// <summary>Fails a test if the console of one of its windows has a message that the test does not expect.</summary>

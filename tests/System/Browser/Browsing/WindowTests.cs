@@ -21,6 +21,22 @@ public sealed class WindowTests(ChromiumFixture chromium)
         Assert.Equal(2, window.Complaints().Count);
     }
 
+    [Theory]
+    [InlineData("/livez", "connectionrefused", 0)]
+    [InlineData("/readyz", "connectionrefused", 0)]
+    [InlineData("/readyz", "accessdenied", 1)]
+    [InlineData("/ui/move", "connectionrefused", 1)]
+    public async Task Only_a_refused_probe_of_a_member_needs_no_announcement(string path, string error, int surprises)
+    {
+        await using DemoNode node = await DemoNode.StartAsync();
+        await using Window window = await chromium.OpenAsync(node.Address);
+        await window.GoAsync("/ui");
+        await window.Page.RouteAsync($"**{path}", route => route.AbortAsync(error));
+        await window.Page.RunAndWaitForConsoleMessageAsync(() => window.Page.EvaluateAsync("path => fetch(path).catch(() => {})", path));
+        Assert.Equal(surprises, window.Surprises().Count);
+        window.Expect(path);
+    }
+
     [Fact]
     public async Task A_page_that_an_error_has_replaced_fails_a_test_and_is_described()
     {
