@@ -64,20 +64,20 @@ internal sealed class ChangeLister(MvccStore store)
         return selector.Finish();
     }
 
-    /// <summary>
-    /// Answers the Overview's queries from the keys of the last records. Returns null unless each of those records is a match,
-    /// because another key may then belong on the page.
-    /// </summary>
+    /// <summary>Answers the Overview's queries from the keys of the last records. Returns null if another key may belong on the page.</summary>
     internal List<FoundChange>? SearchLastKeys(ChangesQuery query, long current, BusyKeys busy)
     {
-        bool isOfOverview = query with { OnlyNewestOfKeys = false, MaxPerRevision = 0 } == new ChangesQuery(default, query.Limit) { DetectsBusyKeys = true };
-        if (!isOfOverview || LastChangedKeys.Find(store, current, query.Limit + 1, query.MaxPerRevision) is not { } last)
+        ChangesQuery unfiltered = query with { OnlyNewestOfKeys = false, MaxPerRevision = 0, DetectsBusyKeys = false, ExcludesBusyKeys = false };
+        if (!(query.DetectsBusyKeys || query.ExcludesBusyKeys) || unfiltered != new ChangesQuery(default, query.Limit))
         {
             return null;
         }
 
+        // The spare records are for keys that were written several times.
+        int needed = query.Limit + 1;
+        var last = LastChangedKeys.Find(store, current, query.OnlyNewestOfKeys ? 2 * needed : needed, query.MaxPerRevision);
         List<FoundChange> found = Search(query, last.Keys, current, busy);
-        return found.Select(change => new Revision(change.Place.Revision, change.Place.Ordinal)).SequenceEqual(last.Records) ? found : null;
+        return found.Count == needed && last.Covers([.. found.Select(change => new Revision(change.Place.Revision, change.Place.Ordinal))]) ? found : null;
     }
 
     /// <summary>A compaction also drops the times of revisions, so only a known earlier revision proves where a period begins.</summary>

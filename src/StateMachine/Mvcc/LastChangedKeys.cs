@@ -12,20 +12,17 @@ internal sealed class LastChangedKeys : IKeyValueVisitor
     /// <summary>Large records may have to be read from the disk, which costs more than the search.</summary>
     internal const int MaxBytes = 64 * 1024;
 
+    /// <summary>The changes whose keys were read, newest first.</summary>
     private readonly List<Revision> _records = [];
     private long _bytes;
 
-    /// <summary>The changes, newest first.</summary>
-    public IReadOnlyList<Revision> Records => _records;
-
     public IntervalSet Keys { get; } = new();
 
+    /// <summary>Ends early at the compacted revision, or if the records are large.</summary>
     /// <param name="maxPerRevision">Of each revision, only this many of the last changes count; 0 for all.</param>
-    /// <returns>Null if fewer changes follow the compacted revision, or if their records are large.</returns>
-    public static LastChangedKeys? Find(MvccStore store, long lastRevision, int count, int maxPerRevision)
+    public static LastChangedKeys Find(MvccStore store, long lastRevision, int count, int maxPerRevision)
     {
-        var found = new LastChangedKeys();
-        List<Revision> records = found._records;
+        List<Revision> records = new(count);
         using (store.Gate.Enter())
         {
             for (long main = lastRevision; main > Math.Max(1, store.CompactedRevision) && records.Count < count; main--)
@@ -38,8 +35,18 @@ internal sealed class LastChangedKeys : IKeyValueVisitor
             }
         }
 
-        bool isComplete = records.Count == count && records.TrueForAll(record => store.Store.Visit([record], found) == 1 && found._bytes <= MaxBytes);
-        return isComplete ? found : null;
+        var found = new LastChangedKeys();
+        found._records.AddRange(records.TakeWhile(record => store.Store.Visit([record], found) == 1 && found._bytes <= MaxBytes));
+        return found;
+    }
+
+    /// <summary>Whether the newest matches among <see cref="Keys"/> are also the newest among all keys.</summary>
+    /// <param name="matches">Newest first; not empty.</param>
+    public bool Covers(List<Revision> matches)
+    {
+        // If a revision was read only in part, a record that is no match leaves room for one that was not read.
+        IEnumerable<Revision> ofCutRevisions = _records.Where(record => record.Main > matches[^1].Main && !_records.Contains(record with { Sub = 0 }));
+        return matches.TrueForAll(_records.Contains) && ofCutRevisions.All(matches.Contains);
     }
 
     public void Visit(in KeyValueView keyValue)

@@ -40,6 +40,10 @@ public sealed class LastChangedKeysTests
             ChangeListPage actual = _machine.Machine.Browser.ListChanges(query with { DetectsBusyKeys = true });
             Assert.Equal(expected.Changes, actual.Changes);
             Assert.Equal(expected.Next, actual.Next);
+
+            // A first revision keeps a query from the shortcut.
+            ChangesQuery ofOthers = query with { ExcludesBusyKeys = true };
+            Assert.Equal(_machine.Machine.Browser.ListChanges(ofOthers with { FromRevision = 1 }).Changes, _machine.Machine.Browser.ListChanges(ofOthers).Changes);
         }
     }
 
@@ -50,7 +54,7 @@ public sealed class LastChangedKeysTests
     {
         _machine.Put("a", "");
         _machine.Put("b", new string('v', LastChangedKeys.MaxBytes - 2 + excessBytes));
-        Assert.Equal(isFound, LastChangedKeys.Find(_machine.Machine.Kv, _machine.Revision, 2, 0) is not null);
+        Assert.Equal(isFound, Answers(new ChangesQuery(default, 1) { DetectsBusyKeys = true }));
     }
 
     // Each word is a revision, and each letter a key.
@@ -60,13 +64,19 @@ public sealed class LastChangedKeysTests
     [InlineData("def ghi", 2, false)]
     [InlineData("abc def ghd", 2, true)]
     [InlineData("abc def ghe", 2, false)]
-    [InlineData("abc def chi", 2, false)]
-    public void It_answers_only_if_no_later_change_has_replaced_a_record(string revisions, int maxPerRevision, bool answers)
+    [InlineData("abc def chi", 2, true)]
+    [InlineData("xyz abc def ghe", 2, false)]
+    [InlineData("abc def g g g g g", 2, true)]
+    [InlineData("abc def g g g g g g", 2, true)]
+    [InlineData("abc def g g g g g g g", 2, false)]
+    public void It_answers_only_if_no_record_that_it_has_not_read_can_belong_on_the_page(string revisions, int maxPerRevision, bool answers)
     {
         Array.ForEach(revisions.Split(' '), keys => Write(keys.Select(key => $"{key}")));
         ChangesQuery query = new(default, 4) { DetectsBusyKeys = true, OnlyNewestOfKeys = true, MaxPerRevision = maxPerRevision };
         Assert.Equal(answers, Answers(query));
+        Assert.Equal(answers, Answers(query with { DetectsBusyKeys = false, ExcludesBusyKeys = true }));
         Assert.False(Answers(query with { DetectsBusyKeys = false }));
+        Assert.False(Answers(query with { ExcludesDeletes = true }));
     }
 
     [Fact]
