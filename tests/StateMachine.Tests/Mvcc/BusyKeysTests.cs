@@ -2,6 +2,7 @@ using System.Text;
 using WebEtcd.Shared.Protos;
 using WebEtcd.Shared.Services;
 using WebEtcd.Shared.Values;
+using WebEtcd.StateMachine.Mvcc;
 
 namespace WebEtcd.StateMachine.Tests.Mvcc;
 
@@ -108,6 +109,21 @@ public sealed class BusyKeysTests
         Assert.Equal(502, Names(All with { OnlyNewestOfKeys = true }).Length);
 
         string[] Names(ChangesQuery query) => [.. List(query).Select(change => $"{KeyOf(change)}{change.Place.Revision}")];
+    }
+
+    // The last ten records are read, so five of a busy key leave enough for this page and its next one, and six do not.
+    [Theory]
+    [InlineData(5, true)]
+    [InlineData(6, false)]
+    public void The_last_records_give_the_same_other_keys_as_the_search(int heartbeats, bool areEnough)
+    {
+        Array.ForEach(["a", "b", "c", "d", "e", "f"], key => PutAt(key, 0));
+        PutAt("busy", new long[heartbeats]);
+        ChangesQuery others = new(default, 4) { ExcludesBusyKeys = true, OnlyNewestOfKeys = true };
+        MvccStore store = _machine.Machine.Kv;
+        BusyKeys busy = BusyKeys.At(_machine.Revision, store.Origins);
+        Assert.Equal(areEnough, new ChangeLister(store).SearchLastKeys(others, _machine.Revision, busy) is not null);
+        Assert.Equal(["f", "e", "d", "c"], List(others).Select(KeyOf));
     }
 
     private static string KeyOf(RecordedChange change) => Encoding.UTF8.GetString(change.Key.Span);

@@ -43,7 +43,8 @@ public sealed class LastChangedKeysTests
 
             // A first revision keeps a query from the shortcut.
             ChangesQuery ofOthers = query with { ExcludesBusyKeys = true };
-            Assert.Equal(_machine.Machine.Browser.ListChanges(ofOthers with { FromRevision = 1 }).Changes, _machine.Machine.Browser.ListChanges(ofOthers).Changes);
+            ChangeListPage searched = _machine.Machine.Browser.ListChanges(ofOthers with { FromRevision = 1 });
+            Assert.Equal(searched.Changes, _machine.Machine.Browser.ListChanges(ofOthers).Changes);
         }
     }
 
