@@ -121,7 +121,7 @@ public sealed class BusyKeysTests
         PutAt("busy", new long[heartbeats]);
         ChangesQuery others = new(default, 4) { ExcludesBusyKeys = true, OnlyNewestOfKeys = true };
         MvccStore store = _machine.Machine.Kv;
-        BusyKeys busy = BusyKeys.At(_machine.Revision, store.Origins);
+        var busy = BusyKeys.At(_machine.Revision, store.Origins);
         Assert.Equal(areEnough, new ChangeLister(store).SearchLastKeys(others, _machine.Revision, busy) is not null);
         Assert.Equal(["f", "e", "d", "c"], List(others).Select(KeyOf));
     }
