@@ -117,7 +117,7 @@ internal sealed class WayBackEpisodes
         _checks.RequireFinding(PlaceFindings.LaterTitle, "after a set-back", _world.Production);
     }
 
-    /// <summary>A founder has acknowledged a write, and loses its log before its store has a file.</summary>
+    /// <summary>A founder has acknowledged a write, and loses its log and its store's files, usually before its first checkpoint.</summary>
     public void LoseYoungLog()
     {
         Found();
@@ -125,13 +125,16 @@ internal sealed class WayBackEpisodes
         _steps.Stop(_world.Production);
         Pod pod = _steps.Shuffled()[0];
         SimulatedDisk disk = pod.Host.Disk;
+
+        // A start checks the files that its checkpoint names before it reads the log.
+        bool hasStoredRecords = disk.Named("tables-").Length > 0 && disk.Named("rev.log.").Length > 0;
+        _world.Checks.Count(hasStoredRecords ? "logs lost after a checkpoint" : "logs lost before a checkpoint");
         Array.ForEach([.. disk.Named("raft.wal."), .. disk.Named("rev.log.")], file => disk.Put(file, null));
         _steps.Start(pod);
         _steps.Wait(40);
 
-        Require(
-            pod.Host.Life is null && Refusals.GetValueOrDefault(pod, "").Contains("Acknowledged writes may be missing", StringComparison.Ordinal),
-            "a member starts without its log");
+        string cause = hasStoredRecords ? "data was left as it is" : "Acknowledged writes may be missing";
+        Require(pod.Host.Life is null && Refusals.GetValueOrDefault(pod, "").Contains(cause, StringComparison.Ordinal), "a member starts without its log");
     }
 
     /// <summary>One file is restored twice, and the first restored cluster leaves no note.</summary>
