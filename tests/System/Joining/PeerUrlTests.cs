@@ -197,6 +197,8 @@ public sealed partial class PeerUrlTests : ClusterTest
         await moved.TerminateAsync();
 
         // The original returns at its old URL while its successor is down. The late member starts with the old record.
+        // These two are a quorum that knows nothing of the update, so the steady member must campaign before them.
+        moved.OwnFlags = late.OwnFlags = ["--election-timeout=50000"];
         Directory.Move(moved.DataDirectory, current);
         Directory.Move(outdated, moved.DataDirectory);
         LaunchAt(cluster, moved, oldUrl);
@@ -208,6 +210,7 @@ public sealed partial class PeerUrlTests : ClusterTest
         await (moved.IsRunning ? moved.KillAsync() : Task.CompletedTask);
         Directory.Delete(moved.DataDirectory, recursive: true);
         Directory.Move(current, moved.DataDirectory);
+        moved.OwnFlags = [];
         LaunchAt(cluster, moved, newUrl);
         await ExpectAllServeAsync(cluster);
         await Eventually.TrueAsync("a connection to the successor", () => IsConnectedAsync(late, moved));
