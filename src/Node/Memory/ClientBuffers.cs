@@ -74,7 +74,7 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
         Task turn = share.TakeAsync(queued, waitEnd.Token).AsTask();
         while (!turn.IsCompleted)
         {
-            EndStalledCalls();
+            _ = EndStalledCallsAsync();
             if (givesUp(time.GetElapsedTime(startedAt)))
             {
                 await waitEnd.CancelAsync();
@@ -195,19 +195,32 @@ internal sealed class ClientBuffers(MemoryShare share, TimeProvider time)
         }
     }
 
-    private void EndStalledCalls()
+    private async Task EndStalledCallsAsync()
     {
+        long now = time.GetTimestamp();
+        bool IsStalled(StallWatch watch) => !watch.HasMoved() && time.GetElapsedTime(watch.ProgressAt, now) >= StallTime;
+
         StallWatch[] stalled;
         lock (_watches)
         {
-            long now = time.GetTimestamp();
             if (time.GetElapsedTime(_checkedAt, now) < CheckInterval)
             {
                 return;
             }
 
             _checkedAt = now;
-            stalled = [.. _watches.Where(watch => !watch.HasMoved() && time.GetElapsedTime(watch.ProgressAt, now) >= StallTime)];
+            stalled = [.. _watches.Where(IsStalled)];
+        }
+
+        if (stalled.Length == 0)
+        {
+            return;
+        }
+
+        await StallGrace.WaitAsync(time);
+        lock (_watches)
+        {
+            stalled = [.. stalled.Where(watch => _watches.Contains(watch) && IsStalled(watch))];
         }
 
         foreach (StallWatch watch in stalled)

@@ -37,6 +37,8 @@ internal sealed class SteppedTime : TimeProvider
         return timer;
     }
 
+    public bool HasTimerWithin(TimeSpan span) => FirstDueUntil(_now + span) is not null;
+
     public void Advance(TimeSpan by)
     {
         TimeSpan end = _now + by;

@@ -78,6 +78,7 @@ public sealed class ClientBuffersTests
         _time.Advance(ClientBuffers.StallTime);
 
         Task next = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
+        await SmallNode.PassGraceAsync(_time);
         Assert.Equal(MemoryErrors.Stalled, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
         stalled.Release();
         await next.Soon();
@@ -131,7 +132,32 @@ public sealed class ClientBuffersTests
         trickling.MarkReceived(100);
 
         await Assert.ThrowsAsync<EtcdException>(() => buffers.TakeAsync(ValueBytes, static _ => true, Cancellation).AsTask().Soon());
-        Assert.Equal((false, false, true), (reading.IsEnded, sending.IsEnded, trickling.IsEnded));
+        await SmallNode.PassGraceAsync(_time);
+        await SmallNode.UntilAsync(() => trickling.IsEnded);
+        Assert.Equal((false, false), (reading.IsEnded, sending.IsEnded));
+    }
+
+    [Fact]
+    public async Task A_client_that_only_waited_for_a_thread_of_the_node_is_not_stalled()
+    {
+        ClientBuffers buffers = _memory.Responses;
+        buffers.Share.Take(buffers.Share.LimitBytes);
+        long unsentBytes = ValueBytes;
+        using StallWatch reading = buffers.Watch(static () => { }, findPosition: () => unsentBytes);
+        using StallWatch marking = buffers.Watch(static () => { });
+        bool isOver = false;
+        StallWatch finishing = buffers.Watch(static () => { }, findPosition: () => isOver ? throw new ObjectDisposedException("request") : 0);
+        using StallWatch silent = buffers.Watch(static () => { });
+        _time.Advance(ClientBuffers.StallTime);
+
+        await Assert.ThrowsAsync<EtcdException>(() => buffers.TakeAsync(ValueBytes, static _ => true, Cancellation).AsTask().Soon());
+        unsentBytes--;
+        marking.MarkProgress();
+        finishing.Dispose();
+        isOver = true;
+        await SmallNode.PassGraceAsync(_time);
+        await SmallNode.UntilAsync(() => silent.IsEnded);
+        Assert.Equal((false, false), (reading.IsEnded, marking.IsEnded));
     }
 
     [Fact]
@@ -147,6 +173,8 @@ public sealed class ClientBuffersTests
 
         Task waiting = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
 
+        await SmallNode.PassGraceAsync(_time);
+        await SmallNode.UntilAsync(() => earlier.IsEnded && otherConnection.IsEnded);
         Assert.Equal([true, false, false, true], new[] { earlier, arriving, later, otherConnection }.Select(watch => watch.IsEnded));
         _budget.Requests.Release(ValueBytes);
         await waiting.Soon();
@@ -264,6 +292,7 @@ public sealed class ClientBuffersTests
 
         _time.Advance(ClientBuffers.StallTime);
         Task next = _memory.Requests.TakeAsync(ValueBytes, "other", Cancellation).AsTask();
+        await SmallNode.PassGraceAsync(_time);
         Assert.Equal(MemoryErrors.Stalled, (await Assert.ThrowsAsync<EtcdException>(reading.Soon)).Error);
         await next.Soon();
         Assert.Equal(ValueBytes, _budget.Requests.UsedBytes);
@@ -312,7 +341,9 @@ public sealed class ClientBuffersTests
         int bytes = (int)_budget.Responses.LimitBytes;
         Task counted = _memory.Responses.CountUntilSent(new ValueTask(send.Task), bytes, send.SetResult).AsTask();
         _time.Advance(ClientBuffers.StallTime);
-        await _memory.Responses.TakeAsync(ValueBytes, TimeSpan.MaxValue, Cancellation).AsTask().Soon();
+        Task next = _memory.Responses.TakeAsync(ValueBytes, TimeSpan.MaxValue, Cancellation).AsTask();
+        await SmallNode.PassGraceAsync(_time);
+        await next.Soon();
         await counted.Soon();
         Assert.Equal(ValueBytes, _budget.Responses.UsedBytes);
     }

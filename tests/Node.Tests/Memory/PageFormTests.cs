@@ -131,7 +131,9 @@ public sealed class PageFormTests
         using CancellationTokenSource other = new();
         Task waiting = _memory.Requests.TakeAsync(1_000_000, "10.0.0.1:1", other.Token).AsTask();
 
-        Assert.Equal(isEnded, _exchange.IsAborted);
+        Assert.Equal(isEnded, _time.HasTimerWithin(StallGrace.TurnInterval));
+        await (isEnded ? SmallNode.PassGraceAsync(_time) : Task.CompletedTask);
+        await SmallNode.UntilAsync(() => _exchange.IsAborted == isEnded);
         await other.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => waiting.Soon());
     }

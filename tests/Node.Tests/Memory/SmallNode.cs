@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.DependencyInjection;
 using WebEtcd.Node.Memory;
+using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Security;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Protos;
@@ -47,6 +48,16 @@ internal static class SmallNode
     }
 
     public static Task UntilAsync(Func<bool> holds) => PollAsync(holds).Soon();
+
+    /// <summary>Moves the clock through a grace that has begun. The stalled clients are ended soon afterwards.</summary>
+    public static async Task PassGraceAsync(SteppedTime time)
+    {
+        for (int turn = 0; turn < StallGrace.Turns; turn++)
+        {
+            await UntilAsync(() => time.HasTimerWithin(StallGrace.TurnInterval));
+            time.Advance(StallGrace.TurnInterval);
+        }
+    }
 
     public static Task<WatchResponse> NextAsync(IWatchSession session) =>
         session.Responses.ReadAsync(TestContext.Current.CancellationToken).AsTask().Soon();

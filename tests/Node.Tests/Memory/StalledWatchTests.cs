@@ -1,3 +1,4 @@
+using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services.Watches;
 using WebEtcd.Node.Tests.Foundation;
 using WebEtcd.Node.Tests.Security;
@@ -151,7 +152,7 @@ public sealed class StalledWatchTests
     {
         await SmallNode.UntilAsync(() =>
         {
-            _time.Advance(_time.TimerCount > 0 ? WatchSessions.TurnInterval : TimeSpan.Zero);
+            _time.Advance(_time.TimerCount > 0 ? StallGrace.TurnInterval : TimeSpan.Zero);
             return task.IsCompleted;
         });
         await task;

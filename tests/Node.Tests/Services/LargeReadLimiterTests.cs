@@ -1,6 +1,7 @@
 using WebEtcd.Node.Memory;
 using WebEtcd.Node.Services.Ranges;
 using WebEtcd.Node.Tests.Foundation;
+using WebEtcd.Node.Tests.Memory;
 using WebEtcd.Shared.Memory;
 using WebEtcd.Shared.Pacing;
 using WebEtcd.Testing;
@@ -28,6 +29,8 @@ public sealed class LargeReadLimiterTests : IDisposable
         Assert.False(stalled.IsEnded);
 
         Task<LargeReadSlot> next = _limiter.TakeSlotAsync(CancellationToken.None).AsTask();
+        await SmallNode.PassGraceAsync(_time);
+        await SmallNode.UntilAsync(() => stalled.Cancellation.IsCancellationRequested);
         Assert.Equal((true, true, false), (stalled.IsEnded, stalled.Cancellation.IsCancellationRequested, moving.IsEnded));
         Assert.False(next.IsCompleted);
         stalled.Dispose();

@@ -11,12 +11,6 @@ internal sealed class WatchSessions(ClientMemory memory)
     /// <summary>While even the reserve of the share is used up, current events wait, so streams count as stalled sooner.</summary>
     public static readonly TimeSpan UrgentStallTime = TimeSpan.FromSeconds(2);
 
-    /// <summary>The wait before each of the <see cref="GraceTurns"/>, in which the sockets report what their clients have read.</summary>
-    public static readonly TimeSpan TurnInterval = TimeSpan.FromMilliseconds(10);
-
-    /// <summary>How often the queue of the thread pool is passed before a stream is ended. A piece of a response needs several passes.</summary>
-    private const int GraceTurns = 10;
-
     private static readonly TimeSpan EvictionInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(2);
@@ -97,21 +91,12 @@ internal sealed class WatchSessions(ClientMemory memory)
         }
     }
 
-    /// <summary>
-    /// Ends streams, the longest stalled first, until half of the share is free. After a pause of this process, streams look stalled that
-    /// only wait for a thread. So queued work may run first, and only those are ended that were stalled before and have not moved since.
-    /// </summary>
+    /// <summary>Ends streams that are stalled before and after the <see cref="StallGrace"/>, the longest first, until half of the share is free.</summary>
     public async Task EvictStalledAsync()
     {
         long start = Events.Time.GetTimestamp();
         TimeSpan stallTime = Events.Share.UsedBytes >= Events.Share.LimitBytes ? UrgentStallTime : ClientBuffers.StallTime;
-        for (int turn = 0; turn < GraceTurns; turn++)
-        {
-            await Task.Delay(TurnInterval, Events.Time);
-
-            // Timers run ahead of the queue.
-            await Task.Yield();
-        }
+        await StallGrace.WaitAsync(Events.Time);
 
         bool IsStalled(WatchSession session) => session.StalledFor >= stallTime + Events.Time.GetElapsedTime(start);
 
