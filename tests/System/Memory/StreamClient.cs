@@ -50,6 +50,9 @@ internal sealed class StreamClient(StreamKind kind, Uri member, string folder, C
 
     private ByteString RangeEnd => ByteString.CopyFromUtf8(folder + "0");
 
+    /// <summary>How the stream has ended, if <see cref="ReceiveAsync"/> has returned false.</summary>
+    public string? Ending { get; private set; }
+
     /// <summary>Returns when no later change can be missed.</summary>
     public Task OpenAsync() => kind switch
     {
@@ -79,6 +82,7 @@ internal sealed class StreamClient(StreamKind kind, Uri member, string folder, C
             {
                 if ((bytes = await ReadAsync()) == 0)
                 {
+                    Ending ??= $"{_missingBytes} bytes early";
                     return false;
                 }
 
@@ -97,6 +101,7 @@ internal sealed class StreamClient(StreamKind kind, Uri member, string folder, C
         }
         catch (Exception error) when (error is IOException or HttpRequestException or WebSocketException)
         {
+            Ending = $"{_missingBytes} bytes early: {error.GetBaseException().Message}";
             return false;
         }
     }
@@ -225,6 +230,7 @@ internal sealed class StreamClient(StreamKind kind, Uri member, string folder, C
             _poll = null;
             if (response.StatusCode != HttpStatusCode.OK)
             {
+                Ending = $"{response.StatusCode}: {await response.Content.ReadAsStringAsync(cancellation)}";
                 return 0;
             }
 

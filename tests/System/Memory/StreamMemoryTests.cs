@@ -53,7 +53,8 @@ public sealed class StreamMemoryTests : ClusterTest
         {
             Task<bool[]> received = Task.WhenAll(_clients.Select(client => client.ReceiveAsync(values, valueBytes)));
             await WriteAsync("f", values, valueBytes);
-            Assert.Equal(1000, (await received).Count(hasEvents => hasEvents));
+            int complete = (await received).Count(hasEvents => hasEvents);
+            Assert.True(complete == 1000, $"{values} values: {string.Join("; ", _clients.Select(client => client.Ending).OfType<string>().Take(5))}");
         }
     });
 
