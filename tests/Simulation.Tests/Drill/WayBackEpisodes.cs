@@ -133,7 +133,7 @@ internal sealed class WayBackEpisodes
         _steps.Start(pod);
         _steps.Wait(40);
 
-        string cause = hasStoredRecords ? "data was left as it is" : "Acknowledged writes may be missing";
+        string cause = hasStoredRecords ? "a file of the revision store is missing" : "Acknowledged writes may be missing";
         Require(pod.Host.Life is null && Refusals.GetValueOrDefault(pod, "").Contains(cause, StringComparison.Ordinal), "a member starts without its log");
     }
 
