@@ -65,7 +65,7 @@ jobs:
   # The gate for each push and pull request. All parts each night, on request, and for a release.
   ci:
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: ${{ (inputs.artifact || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 180 || 90 }}
     # .ci/run installs Debian's packages, and its tests create network namespaces. The init process reaps the servers that they kill.
     container:
       image: debian:12
