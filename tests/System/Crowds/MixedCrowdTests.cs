@@ -33,17 +33,11 @@ public sealed class MixedCrowdTests : ClusterTest
 
     private static async Task FillAsync(ClusterMember member, string rootToken, long heapBytes)
     {
-        async Task<double> ReadKeyBytesAsync() =>
-            Ceilings.PoolOf(heapBytes) - await MemberMetrics.ReadAsync(member, "webetcd_memory_share_limit_bytes{share=\"connections\"}");
-
         using EtcdClient root = new(member.Process.Ports.ClientUrl) { Token = rootToken };
-        double wantedBytes = 0.95 * Ceilings.KeysOf(heapBytes);
         int written = 0;
 
-        // The metric follows the store with a delay, so each round fills only half of what is missing.
-        for (double keyBytes; (keyBytes = await ReadKeyBytesAsync()) < wantedBytes;)
+        async Task PutAsync(int count)
         {
-            int count = Math.Max(50, (int)((wantedBytes - keyBytes) / 2 / NameBytes));
             foreach (int[] numbers in Enumerable.Range(written, count).Chunk(100))
             {
                 IEnumerable<RequestOp> puts = numbers.Select(static number => new RequestOp
@@ -54,8 +48,25 @@ public sealed class MixedCrowdTests : ClusterTest
             }
 
             written += count;
-            double leastBytes = keyBytes + ((long)count * NameBytes);
-            await Eventually.TrueAsync("the memory of the new keys", async () => await ReadKeyBytesAsync() >= leastBytes);
+        }
+
+        async Task<double> ReadKeyBytesAsync() =>
+            Ceilings.PoolOf(heapBytes) - await MemberMetrics.ReadAsync(member, "webetcd_memory_share_limit_bytes{share=\"connections\"}");
+
+        // The metric follows the store with a delay. Its next value covers all earlier puts, and one more key ensures that there is one.
+        async Task<double> MeasureKeyBytesAsync()
+        {
+            double earlierBytes = await ReadKeyBytesAsync();
+            await PutAsync(1);
+            await Eventually.TrueAsync("the memory of the new keys", async () => await ReadKeyBytesAsync() != earlierBytes);
+            return await ReadKeyBytesAsync();
+        }
+
+        // A long name counts up to twice, because it raises the average by which the keys of leases are estimated.
+        double wantedBytes = 0.95 * Ceilings.KeysOf(heapBytes);
+        for (double keyBytes; (keyBytes = await MeasureKeyBytesAsync()) < wantedBytes;)
+        {
+            await PutAsync(Math.Max(50, (int)((wantedBytes - keyBytes) / 2 / NameBytes)));
         }
     }
 
